@@ -389,7 +389,8 @@ static void faults_add(struct faults *faults, struct slice line, const char *wro
     }
     line = without_comment(line);
     for (size_t i = 0; i < line.len; i++) {
-        buffer_append(&faults->lines, &(uint8_t){(uint8_t)tolower(line.base[i])}, 1);
+        const uint8_t lower = (uint8_t)tolower(line.base[i]);
+        buffer_append(&faults->lines, &lower, 1);
     }
     buffer_append(&faults->lines, "\n", 1);
 }

@@ -61,10 +61,12 @@ bool job_refuse(struct loader *loader, struct config_job *job, struct place plac
     return loader_refuse_job(loader, job, NULL, cause);
 }
 
+static const char tag_in_value[] = "YAML drops a leading !, and a word that is attached to it: put the value in quotes";
+
 static const char *describe_tag(const struct key *key)
 {
     if (!is_command(key)) {
-        return "YAML drops a leading !, and a word that is attached to it: put the value in quotes";
+        return tag_in_value;
     }
     return strcmp(key->name, "command") == 0
                ? "YAML drops a leading !: put the word in quotes"
@@ -146,7 +148,7 @@ bool dropped_check_settings(struct loader *loader, const struct value *root)
     for (const struct value *value = root->first; value != NULL; value = value->next) {
         if ((key_is_in_scope(value->key, SCOPE_AGENT) || strcmp(value->key, "include") == 0) && has_tag_within(value)) {
             char cause[CONFIG_CAUSE_BYTES];
-            (void)snprintf(cause, sizeof cause, "%s: %s", value->key, describe_tag(NULL));
+            (void)snprintf(cause, sizeof cause, "%s: %s", value->key, tag_in_value);
             (void)loader_fail(loader, value->place, "%s", cause);
             return loader_add_error(loader, value->place.line, cause, loader->why) != NULL;
         }

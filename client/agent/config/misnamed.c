@@ -39,7 +39,7 @@ static bool is_timetable(const char *text)
 
 static bool is_job_line(char *line, bool has_seconds)
 {
-    struct crontab crontab;
+    struct crontab crontab = {0};
     bool is_job = (has_seconds ? crontab_parse_with_seconds : crontab_parse)(line, strlen(line), false, &crontab) &&
                   crontab.count == 1 && crontab.items[0].kind == CRONTAB_JOB &&
                   is_timetable(crontab.items[0].timetable);

@@ -62,7 +62,9 @@ static void four_fifths_are_a_note_and_full_is_a_problem(void **state)
             const struct problem *entry = problem_list_at(&list, 0);
             assert_string_equal(entry->code, cases[i].code);
             assert_int_equal(entry->is_note, cases[i].is_note);
-            assert_true(advice_only_reads(&entry->advice));
+            assert_true(entry->advice.has_action);
+            assert_true(entry->advice.action.verb == ADVISE_STATUS ||
+                        entry->advice.action.verb == ADVISE_SCHEDULE_LIST);
         }
         problem_list_close(&list);
     }
