@@ -269,6 +269,7 @@ static const struct field firing_fields[] = {
     {"lacks_result", .value = AT(firing_image, lacks_result)},
     {"outlived_ms", .value = AT(firing_image, outlived_ms)},
     {"is_in_doubt", .value = AT(firing_image, is_in_doubt)},
+    {"is_paused_later", .value = AT(firing_image, is_paused_later)},
 };
 const struct layout firing_layout = {&wire__firing__descriptor, sizeof(struct firing_image),
                                      FIELDS(firing_fields),     .is_valid = firing_is_valid,

@@ -694,6 +694,9 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
     }
     if (is_awaited &&
         (replaces(model, schedule, reason, firing, &answer->notes) || rewords(schedule, reason, firing, message))) {
+        const struct contract_freeze *pause = model_freeze_of(model, command->name);
+        firing->is_paused_later = model->rules >= 11 && model_text_equal(reason, "frozen") && pause != NULL &&
+                                  pause->created_wall_ms / 1000 > firing->planned_s;
         firing->reason = reason;
         model_ledger_explain(schedule, firing, message);
         model->counts.refusals_drained += model_text_equal(reason, "drained");

@@ -100,14 +100,15 @@ struct contract_firing {
     bool is_unplanned;
     bool is_claimed;
     bool is_forced;
-    bool is_solo;       /* a trigger of this member alone */
-    bool is_unreported; /* it succeeded by a planned expiry, without a report */
-    bool is_in_doubt;   /* model only: the cluster from before a restore may have run it */
-    bool was_missed;    /* model only: its `missed` event has been emitted */
-    bool is_excused;    /* model only: a reboot held it back until the next firing */
-    bool is_given_up;   /* model only: a member with a stage has skipped it during a pause or drain */
-    bool has_moved;     /* model only: settled, closed or passed by the cursor since model_ledger_tidy */
-    uint64_t token;     /* this and the fields below come from the run that decided the state */
+    bool is_solo;         /* a trigger of this member alone */
+    bool is_unreported;   /* it succeeded by a planned expiry, without a report */
+    bool is_in_doubt;     /* model only: the cluster from before a restore may have run it */
+    bool was_missed;      /* model only: its `missed` event has been emitted */
+    bool is_excused;      /* model only: a reboot held it back until the next firing */
+    bool is_paused_later; /* model only: it is `frozen` by a pause that began after it had come due */
+    bool is_given_up;     /* model only: a member with a stage has skipped it during a pause or drain */
+    bool has_moved;       /* model only: settled, closed or passed by the cursor since model_ledger_tidy */
+    uint64_t token;       /* this and the fields below come from the run that decided the state */
     char holder[CONTRACT_TEXT];
     int64_t started_wall_ms;
     int64_t ended_wall_ms;

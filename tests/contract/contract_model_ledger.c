@@ -226,6 +226,7 @@ void model_ledger_enter(struct contract_model *model, struct contract_schedule *
     firing->has_moved = true;
     firing->is_excused &= model_text_equal(state, "missed");
     firing->is_given_up &= model_text_equal(state, "open");
+    firing->is_paused_later &= model_text_equal(state, "open");
     if (is_news && (model_firing_is(firing, "missed") || model_firing_is(firing, "failed"))) {
         announce(model, schedule, firing);
     }

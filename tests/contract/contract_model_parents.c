@@ -173,7 +173,8 @@ static bool came_due_in_pause(struct contract_model *model, const struct model_t
     const struct contract_freeze *pause = model_freeze_of(model, paused_id);
     int64_t due_s = turn->command->parents.at_s;
     return due_s == instant_s || (pause != NULL && pause->created_wall_ms / 1000 <= due_s) ||
-           (record != NULL && record->reason != NULL && model_text_equal(record->reason, "frozen"));
+           (record != NULL && record->reason != NULL && model_text_equal(record->reason, "frozen") &&
+            !record->is_paused_later);
 }
 
 static int64_t reference_of(const struct model_turn *turn, const struct contract_firing *trigger)

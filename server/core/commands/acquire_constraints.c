@@ -51,11 +51,12 @@ bool acquire_find_parents(const struct acquisition *acquisition, struct parent_q
     return true;
 }
 
-static bool is_recorded_as_paused(const struct acquisition *acquisition)
+static bool came_due_in_pause(const struct acquisition *acquisition)
 {
     size_t position =
         slice_is_present(acquisition->key.name) ? ledger_find(acquisition->draft, &acquisition->key) : LEDGER_NONE;
-    return position != LEDGER_NONE && acquisition->draft->firings[position].reason == FIRING_REASON_FROZEN;
+    const struct firing_image *record = position != LEDGER_NONE ? &acquisition->draft->firings[position] : NULL;
+    return record != NULL && record->reason == FIRING_REASON_FROZEN && !record->is_paused_later;
 }
 
 /* Refuses unless all parents have succeeded. A failed host's retry is exempt, because the parents had succeeded for the
@@ -73,7 +74,7 @@ bool acquire_refuses_parents(struct acquisition *acquisition)
     }
     struct slice parent = {0};
     const struct child_firing child = {facts, acquisition->trigger.number, acquisition->trigger.is_rerun,
-                                       is_recorded_as_paused(acquisition)};
+                                       came_due_in_pause(acquisition)};
     enum outcome_code code = parents_judge(acquisition->table, &query, &child, &parent);
     return code != OUTCOME_DONE && refuse_blocked(acquisition, code, parent, acquisition->command->holder);
 }

@@ -16,7 +16,7 @@ struct child_firing {
     const struct parent_facts *facts;
     uint64_t trigger; /* the trigger's number; 0: a planned firing */
     bool is_rerun;
-    bool is_paused; /* its record has the reason `frozen` */
+    bool is_paused; /* its record shows that it came due in a pause */
 };
 /* Decides whether `child` may start, and returns OUTCOME_DONE if all its parents have succeeded. Otherwise it sets
  * `parent` to the id of a parent that holds the child back. The result is OUTCOME_PARENT_PENDING if any parent may

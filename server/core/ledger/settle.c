@@ -60,6 +60,7 @@ static void move(struct lock_table *table, size_t position, enum firing_state st
     bool is_new = state == FIRING_MISSED ? !was_missed : record->state != state;
     record->state = state;
     record->is_given_up &= state == FIRING_OPEN;
+    record->is_paused_later &= state == FIRING_OPEN;
     record->is_excused &= state == FIRING_MISSED;
     record->skip_s = state == FIRING_OPEN ? record->skip_s : 0;
     record->was_missed = keeps_reasons(table) && was_missed && state != FIRING_MISSED && state != FIRING_SUCCEEDED;
@@ -529,6 +530,13 @@ static bool was_lost_before_pause(struct lock_table *table, const struct firing_
            !freeze_began_before(pause, reboots_postpone_loss(table, record, last_wall_ms));
 }
 
+static bool pause_began_after_due(struct lock_table *table, const struct firing_image *record)
+{
+    const struct table_freeze *pause = freezes_find_over(table, table->draft.image.id);
+    return table->numbers.rules_version >= RULES_VERSION_LATER_PAUSES && pause != NULL &&
+           pause->created_wall_ms / 1000 > record->planned_s;
+}
+
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason)
 {
     struct schedule_draft *draft = &table->draft;
@@ -551,6 +559,7 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
             table->numbers.rules_version >= RULES_VERSION_TICK_REASONS && draft->image.timetable.idle_since_s != 0;
         bool hides_loss = reason == FIRING_REASON_FROZEN && was_lost_before_pause(table, record);
         if (record->reason != reason && !hides_loss && firing_offer_reason(record, source, reason)) {
+            record->is_paused_later = reason == FIRING_REASON_FROZEN && pause_began_after_due(table, record);
             keep_note(table, record, request->message, request->cause);
             has_changed = true;
         }

@@ -134,6 +134,10 @@ static bool reason_is_sound(const struct firing_image *record, const struct tabl
     if (record->is_given_up && (!firing_is_waiting(record) || numbers->rules_version < RULES_VERSION_ROUNDS)) {
         return false;
     }
+    if (record->is_paused_later &&
+        (record->state != FIRING_OPEN || numbers->rules_version < RULES_VERSION_LATER_PAUSES)) {
+        return false;
+    }
     if (record->has_rebooted && (record->token == 0 || numbers->rules_version < RULES_VERSION_REBOOT_HISTORY)) {
         return false;
     }

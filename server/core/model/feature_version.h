@@ -187,6 +187,8 @@
 #define RULES_VERSION_DOUBTED_FIRINGS    11u
 /* A repeated refusal changes nothing, and so needs no log entry, if there is no room to store its message. */
 #define RULES_VERSION_UNSTORED_NOTES     11u
+/* A pause that began after a firing had come due does not show that the firing came due in its parent's pause. */
+#define RULES_VERSION_LATER_PAUSES       11u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

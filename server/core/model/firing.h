@@ -162,6 +162,9 @@ struct firing_image {
     /* The cluster from before a restore may have run the firing, so it is not granted, and the next tick closes it
      * (ledger/lost_periods.h). Since feature version 11. */
     bool is_in_doubt;
+    /* The reason became `frozen` through a pause that began after the firing had come due. Set only in an open record.
+     * Since feature version 11. */
+    bool is_paused_later;
     /* If a pause or drain blocks the firing: the time at which a tick will close the record, unless the block ends
      * first (ledger/skips.h); otherwise 0. Set only in an open record of a participant. Since feature version 7. */
     int64_t skip_s;

@@ -204,6 +204,7 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
 #define RECORD_LACKS_RESULT  16384u
 #define RECORD_HAS_OUTLIVED  32768u
 #define RECORD_IS_IN_DOUBT   65536u
+#define RECORD_PAUSED_LATER  131072u
 #define RECORD_STATE_BITS    3u
 #define RECORD_LENGTH_BYTES  2u
 
@@ -217,7 +218,7 @@ static unsigned record_flags(const struct firing_image *record)
            (record->skip_s != 0 ? RECORD_HAS_SKIP : 0) | (record->is_excused ? RECORD_IS_EXCUSED : 0) |
            (record->has_rebooted ? RECORD_HAS_REBOOTED : 0) | (record->is_unreported ? RECORD_IS_UNREPORTED : 0) |
            (record->lacks_result ? RECORD_LACKS_RESULT : 0) | (record->outlived_ms != 0 ? RECORD_HAS_OUTLIVED : 0) |
-           (record->is_in_doubt ? RECORD_IS_IN_DOUBT : 0);
+           (record->is_in_doubt ? RECORD_IS_IN_DOUBT : 0) | (record->is_paused_later ? RECORD_PAUSED_LATER : 0);
 }
 
 static void pack_record(struct packing *out, struct firing_image *record)
@@ -279,6 +280,7 @@ static void unpack_record(struct packed *in, struct firing_image *record)
                                     .is_unreported = (flags & RECORD_IS_UNREPORTED) != 0,
                                     .lacks_result = (flags & RECORD_LACKS_RESULT) != 0,
                                     .is_in_doubt = (flags & RECORD_IS_IN_DOUBT) != 0,
+                                    .is_paused_later = (flags & RECORD_PAUSED_LATER) != 0,
                                     .has_exit_code = (flags & RECORD_HAS_EXIT_CODE) != 0};
     record->planned_s = take_signed(in);
     record->first_s = record->planned_s;

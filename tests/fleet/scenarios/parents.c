@@ -90,6 +90,20 @@ SCENARIO(a_pause_of_the_parent_excuses_only_the_firings_during_it)
     expect_no_runs();
 }
 
+SCENARIO(a_later_pause_of_the_child_does_not_excuse_its_wait_for_a_parent)
+{
+    agent_start("a", "jobs: [{job: full, " NIGHTLY ", shell: 'true'},"
+                     "       {job: diff, cron: '0 4 * * *', after: full, window: 30m, shell: 'true'}]");
+    baton_ok("pause full --for 18m");
+    advance_to("04:05");
+    baton_ok("pause diff --for 5m");
+    advance_to("04:08");
+    expect_firing("diff", "04:00", "{'state': 'open', 'pending_reason': 'frozen'}");
+    advance_to("04:35");
+    expect_firing("diff", "04:00", "{'state': 'missed', 'reason': 'dependency'}");
+    expect_int(baton("status diff")->exit_code, 1);
+}
+
 SCENARIO(a_retry_does_not_wait_for_a_parent_that_its_own_halt_blocks)
 {
     const char *yaml =
