@@ -49,10 +49,20 @@ enum replica_exit { REPLICA_EXIT_FAILURE = 1, REPLICA_EXIT_DATA = 65 };
 
 /* The error that a removed node reports when it learns of its removal, and at every later start. */
 #define REPLICA_REMOVED_SENTENCE                                                                                       \
-    "this node was removed from the cluster, so its data directory is obsolete; to join again as a new member, "       \
-    "start it with an empty data directory and --join URL"
+    "this node was removed from the cluster, so its data directory is obsolete; to let it join again, empty that "     \
+    "directory; if the node was set up from a bundle, get a new bundle with baton bundle add-node; otherwise start "   \
+    "it with --join URL"
 
-#define REPLICA_ROLLED_BACK_ADVICE "restore its current data directory, or start it with an empty one and --join URL"
+/* A node doesn't know whether its flags came from a bundle. So any advice to join again with an empty data directory
+ * has this text, followed by the flag for a node without a bundle. */
+#define REPLICA_BUNDLE_ADVICE "if the node was set up from a bundle, get a new bundle with baton bundle replace-node"
+
+/* Part of a format string, which takes the node's name. */
+#define REPLICA_LOST_ADVICE "this node must join again; " REPLICA_BUNDLE_ADVICE "; otherwise start %s with --join URL"
+
+#define REPLICA_ROLLED_BACK_ADVICE                                                                                     \
+    "restore its current data directory, or empty the directory and let the node join again; " REPLICA_BUNDLE_ADVICE   \
+    "; otherwise start it with --join URL"
 
 struct replica_options {
     const struct loop *loop;

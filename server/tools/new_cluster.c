@@ -371,7 +371,9 @@ void new_cluster_print(const struct new_cluster *tool, unsigned kept)
     if (kept > 0) {
         printer_word(&printer, "old_files", name);
     }
-    printer_word(&printer, "next", "start it, then add the other nodes with --join and empty data directories");
+    printer_word(&printer, "next",
+                 "start it, then empty the other nodes and add them with baton bundle replace-node or, without "
+                 "bundles, with --join");
     printer_print(&printer);
     new_cluster_print_reboots(tool);
 }

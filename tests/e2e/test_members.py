@@ -126,7 +126,7 @@ def test_a_founder_that_lost_its_data_does_not_found_again():
         n1.wipe()
         n1.start()
         equal(n1.wait_exit(), 65, "its exit code")
-        check("start n1 with --join URL" in n1.log, "it says what to do")
+        check("baton bundle replace-node" in n1.log and "start n1 with --join URL" in n1.log, "it says what to do")
         n1.wipe()
         n1.start(extra=["--join", urls(n2, n3)])
         wait_voters(["n1", "n2", "n3"], cluster.nodes)
@@ -163,7 +163,8 @@ def test_a_founder_that_has_founded_again_stops_when_its_former_peer_returns() -
         n2.signal(signal.SIGSTOP)
         equal(n1.start(extra=["--rejoin", urls(n2)]).wait_exit(), 65, "its exit code when nobody calls it")
         advice = n1.log.splitlines()[-1]
-        check("--join URL" in advice and "batond recover" in advice, f"it names the ways out: {advice}")
+        for way_out in ("baton bundle replace-node", "--join URL", "batond recover on this data directory"):
+            check(way_out in advice, f"it names {way_out}: {advice}")
 
         tool("recover", "--data-dir", n1.directory)
         n1.start().wait_ready()

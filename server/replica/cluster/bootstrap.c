@@ -400,10 +400,7 @@ static void sentence_say_lost(struct founding *founding)
         buffer_printf(&founding->sentence, "%s knows %s as an initial member with another data directory", list->name,
                       name);
     }
-    buffer_printf(&founding->sentence,
-                  ", and this one is empty; start %s with --join URL; it joins as a new member, then its old "
-                  "membership is removed",
-                  name);
+    buffer_printf(&founding->sentence, ", and this one is empty; " REPLICA_LOST_ADVICE, name);
 }
 
 static void sentence_say_waiting(struct founding *founding)

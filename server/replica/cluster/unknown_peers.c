@@ -124,8 +124,8 @@ void unknown_peers_miss_us(void *arg, const struct frame_hello *hello)
     struct replica *replica = arg;
     if (replica->stage == STAGE_FOUNDING && replica->options.n_members == 1) {
         replica_fatal(replica, REPLICA_EXIT_DATA,
-                      "data lost: %.*s belongs to a cluster that has %s as a member, and this data directory is empty; "
-                      "start %s with --join URL; it joins as a new member, then its old membership is removed",
+                      "data lost: %.*s belongs to a cluster that has %s as a member, and this data directory is "
+                      "empty; " REPLICA_LOST_ADVICE,
                       SLICE_PRINT(hello->name), replica->options.name, replica->options.name);
     }
 }

@@ -173,7 +173,8 @@ static void test_wiped_founder_never_founds_again(void **state)
     struct founding *founding = founding_open(members, 3, "n2", incarnation_of(22));
     assert_int_equal(take_list(founding, "n3", 3, (struct list){1, 2, 3}), FOUNDING_LOST);
     expect_sentence(founding, "data lost: n3 knows n2 as an initial member with another data directory");
-    expect_sentence(founding, "start n2 with --join URL; it joins as a new member, then its old membership is removed");
+    expect_sentence(founding, "if the node was set up from a bundle, get a new bundle with baton bundle replace-node");
+    expect_sentence(founding, "otherwise start n2 with --join URL");
     founding_close(founding);
 
     founding = founding_open(members, 3, "n2", incarnation_of(22));

@@ -80,6 +80,7 @@ static void assert_exits(struct cluster *cluster, struct node *node)
     cluster_wait(cluster, 5000, is_down, node, "the rolled-back member to exit");
     assert_int_equal(node->exit, REPLICA_EXIT_DATA);
     assert_non_null(strstr(node->complaint, "data directory rolled back"));
+    assert_non_null(strstr(node->complaint, "baton bundle replace-node; otherwise start it with --join URL"));
 }
 
 static struct node *third(struct cluster *cluster, const struct node *a, const struct node *b)
