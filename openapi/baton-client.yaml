@@ -9286,7 +9286,7 @@ components:
           nullable: true
         start_within_ms:
           description: |-
-            Guards against a host's wrong clock. The lock is granted only from 60 s before the firing's planned time until this long after it, by the cluster's clock. At other times the response is `outside_window`. A trigger's time is the second in which it was made. While the nodes don't agree on the time, only triggers are checked. Default: at any time.
+            Guards against a host's wrong clock. The lock is granted only from 60 s before the firing's planned time until this long after it, by the cluster's clock. At other times the response is `outside_window`. A trigger's time is the second in which it was made. While the nodes don't agree on the time, only triggers are checked. A planned firing is also refused if the job was triggered after the firing's window. Default: at any time.
 
             Range: 1 to 9007199254740991.
           type: integer
@@ -9468,7 +9468,7 @@ components:
           nullable: true
         start_within_ms:
           description: |-
-            Guards against a host's wrong clock. The lock is granted only from 60 s before the firing's planned time until this long after it, by the cluster's clock. At other times the response is `outside_window`. A trigger's time is the second in which it was made. While the nodes don't agree on the time, only triggers are checked. Default: at any time.
+            Guards against a host's wrong clock. The lock is granted only from 60 s before the firing's planned time until this long after it, by the cluster's clock. At other times the response is `outside_window`. A trigger's time is the second in which it was made. While the nodes don't agree on the time, only triggers are checked. A planned firing is also refused if the job was triggered after the firing's window. Default: at any time.
 
             Range: 1 to 9007199254740991.
           type: integer

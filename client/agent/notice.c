@@ -86,11 +86,11 @@ static void handle_closed(struct agent *agent, struct job_state *job_state, cons
               notice->holder[0] != 0 ? notice->holder : NULL, "count",
               notice->count > 1 ? LOG_NUMBER(notice->count) : NULL, "hint",
               strcmp(notice->reason, "frozen") == 0 ? "baton resume ends a pause" : NULL, NULL);
-    /* Only the service knows when the time runs out for a trigger, or for a firing of an earlier cron expression. For a
-     * firing of its present timetable, the agent computes that time itself. */
+    /* This host's window may end later than the service's, as after an edit of `window` or `cron`. Status now advises a
+     * rerun, so a late start would run the job twice. The process of a planned firing may still be reporting a result,
+     * and is left alone. */
     struct pending *pending = job_state_find(job_state, notice->occurrence);
-    if (pending != NULL &&
-        (pending->is_trigger || !timetable_fires_at(&job_state->job->timetable, pending->planned_at_s))) {
+    if (pending != NULL && (pending->is_trigger || pending->child.pid == 0)) {
         pending_cancel(pending, "the service closed it");
     }
 }

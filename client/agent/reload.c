@@ -197,19 +197,6 @@ static void follow_switch(const struct agent *agent, struct job_state *job_state
     }
 }
 
-/* An edit never lengthens the window of a pending firing. The service keeps the old window, and reports a miss at its
- * end, so a later start would come on top of the operator's rerun. */
-static void apply_edit(struct pending *pending, const struct config_job *job)
-{
-    struct firing *firing = &pending->firing;
-    int64_t end_ms = firing->window_end_ms;
-    pending_apply_job(pending, job);
-    if (firing->window_end_ms > end_ms) {
-        firing->last_start_ms -= firing->window_end_ms - end_ms;
-        firing->window_end_ms = end_ms;
-    }
-}
-
 /* Attaches `job` to its state, and updates the plan. Pending firings are kept, whatever has changed. */
 static void give_job(const struct agent *agent, struct job_state *job_state, const struct config *config,
                      const struct config_job *job, int64_t new_since_s)
@@ -228,7 +215,7 @@ static void give_job(const struct agent *agent, struct job_state *job_state, con
         job_state_plan(job_state, &agent->now);
     }
     for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
-        apply_edit(pending, job);
+        pending_apply_job(pending, job);
         if (old != NULL && !spec_is_same(&old->spec, &job->spec, KEY_IN_CONDITION) && pending->child.pid == 0) {
             pending_tell(pending, FIRING_EDITED, &agent->now);
         }

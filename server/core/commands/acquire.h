@@ -117,6 +117,7 @@ bool acquire_refuses_shared_slots(struct acquisition *acquisition);
 /* ---- acquire_window.c: checks of the start window, which return true if they refuse ---- */
 
 bool acquire_refuses_time(struct acquisition *acquisition);
+bool acquire_refuses_replaced_firing(struct acquisition *acquisition);
 bool acquire_refuses_skipped_turn(struct acquisition *acquisition);
 
 /* ---- acquire_turn.c: checks of a participant's turn, which return true if they refuse ---- */

@@ -748,12 +748,12 @@ void acquire_decide(struct acquisition *acquisition, bool no_growth)
                       acquire_is_repeat(acquisition) || acquire_refuses_other_host(acquisition) ||
                       acquire_refuses_planned_expiry(acquisition) || acquire_refuses_ttl(acquisition) ||
                       acquire_refuses_firing(acquisition) || acquire_refuses_rerun(acquisition) ||
-                      acquire_refuses_time(acquisition) || acquire_refuses_freeze(acquisition) ||
-                      acquire_refuses_drain(acquisition) || acquire_refuses_skipped_turn(acquisition) ||
-                      acquire_refuses_conditions(acquisition) || acquire_refuses_slot(acquisition) ||
-                      acquire_refuses_hurry(acquisition) || acquire_refuses_stage(acquisition) ||
-                      acquire_refuses_shared_slots(acquisition) || acquire_refuses_order(acquisition) ||
-                      acquire_refuses_rollout(acquisition) || acquire_refuses_quota(acquisition) ||
-                      acquire_refuses_growth(acquisition, no_growth);
+                      acquire_refuses_time(acquisition) || acquire_refuses_replaced_firing(acquisition) ||
+                      acquire_refuses_freeze(acquisition) || acquire_refuses_drain(acquisition) ||
+                      acquire_refuses_skipped_turn(acquisition) || acquire_refuses_conditions(acquisition) ||
+                      acquire_refuses_slot(acquisition) || acquire_refuses_hurry(acquisition) ||
+                      acquire_refuses_stage(acquisition) || acquire_refuses_shared_slots(acquisition) ||
+                      acquire_refuses_order(acquisition) || acquire_refuses_rollout(acquisition) ||
+                      acquire_refuses_quota(acquisition) || acquire_refuses_growth(acquisition, no_growth);
     (void)is_decided; /* the result is in `code`, which stays DONE unless a check has refused */
 }

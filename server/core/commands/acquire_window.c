@@ -2,6 +2,8 @@
  * host's own clock, decides whether the firing may start now. */
 #include "core/commands/acquire.h"
 #include "core/ledger/skips.h"
+#include "core/model/feature_version.h"
+#include "core/model/ledger.h"
 
 /* Refuses as OUTSIDE_WINDOW. `wall_ms` is the cluster's time if that is the cause of the refusal, and otherwise 0. */
 static bool refuse_at(struct acquisition *acquisition, int64_t wall_ms)
@@ -30,6 +32,28 @@ bool acquire_refuses_time(struct acquisition *acquisition)
         return refuse_at(acquisition, wall_ms);
     }
     acquisition->start_left_ms = (uint64_t)(within_ms - late_ms);
+    return false;
+}
+
+/* Refuses a planned firing if the job was triggered after the end of the firing's window. That trigger makes up for the
+ * firing. A host still requests the firing if its own `window` is longer, and it has not heard of the miss. */
+bool acquire_refuses_replaced_firing(struct acquisition *acquisition)
+{
+    if (acquisition->command->start_within_ms == 0 || !acquisition->key.is_instant ||
+        acquisition->table->numbers.rules_version < RULES_VERSION_REPLACED_FIRINGS) {
+        return false;
+    }
+    struct schedule_draft *draft = acquisition->draft;
+    size_t position = ledger_find_planned(draft, acquisition->key.instant.seconds);
+    if (position == LEDGER_NONE) {
+        return false;
+    }
+    const struct firing_image *firing = &draft->firings[position];
+    for (const struct firing_image *newer = draft->firings; newer < firing; newer++) {
+        if (newer->trigger != 0 && newer->planned_s * 1000 >= firing->window_end_ms) {
+            return refuse_at(acquisition, 0);
+        }
+    }
     return false;
 }
 

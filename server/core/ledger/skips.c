@@ -87,8 +87,7 @@ bool skips_apply(struct lock_table *table)
 
 bool skips_have_closed(struct lock_table *table, int64_t planned_s)
 {
-    size_t position = ledger_find_instant(&table->draft, planned_s);
-    position = position != LEDGER_NONE ? position : ledger_find_range(&table->draft, planned_s);
+    size_t position = ledger_find_planned(&table->draft, planned_s);
     if (position == LEDGER_NONE) {
         return false;
     }

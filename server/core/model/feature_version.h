@@ -189,6 +189,8 @@
 #define RULES_VERSION_UNSTORED_NOTES     11u
 /* A pause that began after a firing had come due does not show that the firing came due in its parent's pause. */
 #define RULES_VERSION_LATER_PAUSES       11u
+/* An acquire with `start_within_ms` is refused a firing if the job was triggered after that firing's window. */
+#define RULES_VERSION_REPLACED_FIRINGS   11u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

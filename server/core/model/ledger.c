@@ -63,6 +63,12 @@ size_t ledger_find_range(struct schedule_draft *draft, int64_t planned_s)
     return find_covering(draft, planned_s, true);
 }
 
+size_t ledger_find_planned(struct schedule_draft *draft, int64_t planned_s)
+{
+    size_t position = ledger_find_instant(draft, planned_s);
+    return position != LEDGER_NONE ? position : ledger_find_range(draft, planned_s);
+}
+
 /* Returns the N of "trigger-N", spelled exactly as firing_name writes it, or 0 for any other name. */
 static uint64_t trigger_number_of(struct slice name)
 {

@@ -76,6 +76,7 @@ size_t ledger_count_open(const struct schedule_image *image);
 
 size_t ledger_find_instant(struct schedule_draft *draft, int64_t planned_s); /* ignores ranges and triggers */
 size_t ledger_find_range(struct schedule_draft *draft, int64_t planned_s);   /* a range that covers the instant */
+size_t ledger_find_planned(struct schedule_draft *draft, int64_t planned_s); /* its own record, or else its range */
 /* Finds the record of an occurrence, which may be an instant or a trigger's name. Ignores ranges. */
 size_t ledger_find(struct schedule_draft *draft, const struct occurrence_key *key);
 size_t ledger_insert(struct schedule_draft *draft, const struct firing_image *record);

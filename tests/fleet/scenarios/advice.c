@@ -479,18 +479,70 @@ SCENARIO(an_old_miss_shows_the_history_as_long_as_a_newer_turn_waits)
     baton_ok("status");
 }
 
-SCENARIO(a_longer_window_does_not_start_a_missed_turn_beside_its_trigger)
+/* ---- a host whose window outlasts the one that the service has stored for the firing ---- */
+
+static const char *trim_with(const char *keys)
 {
-    static const char yaml[] = "jobs: [{job: trim, " NIGHTLY ", hosts: each, group: db, window: %s, shell: work 1s}]";
-    struct agent *agent = agent_start("a", format(yaml, "30m"));
+    return format("jobs: [{job: trim, " NIGHTLY ", group: db, %s shell: work 1s}]", keys);
+}
+
+/* The firing of 03:00 waits for its group, and the agent restarts with other keys. Returns the group holder's token. */
+static json_int_t restart_while_waiting(const char *old_keys, const char *new_keys)
+{
+    struct agent *agent = agent_start("a", trim_with(old_keys));
     json_int_t token = peer_acquire("scrub", "'constraints': {'group': 'db'}");
     advance_to("03:02");
-    agent_reload(agent, format(yaml, "2h"));
+    agent_stop(agent);
+    agent_edit(agent, trim_with(new_keys));
+    agent_launch(agent);
+    return token;
+}
+
+static void expect_only_the_advised_run(json_int_t token, const char *advised)
+{
     advance_to("03:35");
-    expect_json(http("GET /status/trim"), "{'next_commands': ['baton trigger trim --remaining']}");
-    baton_ok("trigger trim --remaining");
+    expect_json(http("GET /status/trim"), format("{'next_commands': ['baton %s']}", advised));
+    baton_ok("%s", advised);
     peer_release("scrub", token, "succeeded");
     advance_to("03:40");
     expect_int(execution_count("work"), 1);
     baton_ok("status");
+}
+
+SCENARIO(a_longer_window_does_not_start_a_missed_turn_beside_its_trigger)
+{
+    json_int_t token = restart_while_waiting("hosts: each, window: 30m,", "hosts: each, window: 2h,");
+    expect_only_the_advised_run(token, "trigger trim --remaining");
+}
+
+SCENARIO(a_removed_window_does_not_start_a_missed_firing_beside_its_rerun)
+{
+    json_int_t token = restart_while_waiting("window: 30m,", "");
+    expect_only_the_advised_run(token, "trigger trim --firing 2027-03-01T03:00:00Z");
+}
+
+SCENARIO(a_host_that_has_not_heard_of_the_miss_does_not_start_the_firing_beside_its_rerun)
+{
+    json_int_t token = restart_while_waiting("window: 30m,", "window: 2h,");
+    host("a")->is_cut_off = true;
+    advance_to("03:35");
+    baton_ok("trigger trim --firing 2027-03-01T03:00:00Z");
+    peer_release("scrub", token, "succeeded");
+    host("a")->is_cut_off = false;
+    advance_to("03:45");
+    expect_int(execution_count("work"), 1);
+    baton_ok("status");
+}
+
+SCENARIO(a_firing_keeps_its_window_if_a_shorter_one_is_taken_back)
+{
+    struct agent *agent = agent_start("a", trim_with("window: 2h,"));
+    json_int_t token = peer_acquire("scrub", "'constraints': {'group': 'db'}");
+    advance_to("03:02");
+    agent_reload(agent, trim_with("window: 20m,"));
+    agent_reload(agent, trim_with("window: 2h,"));
+    advance_to("03:35");
+    peer_release("scrub", token, "succeeded");
+    advance_to("03:36");
+    expect_runs("trim 03:00 on a at 03:35");
 }

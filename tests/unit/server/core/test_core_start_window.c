@@ -61,6 +61,31 @@ static void a_forced_trigger_passes_a_planned_pause(void **state)
     fixture_close(&f);
 }
 
+static void a_trigger_replaces_a_firing_only_after_its_window(void **state)
+{
+    (void)state;
+    const struct {
+        int64_t trigger_s;
+        uint64_t within_ms;
+        uint32_t rules_version;
+        enum outcome_code code;
+    } cases[] = {
+        {60, HOUR_MS, RULES_VERSION_REPLACED_FIRINGS, OUTCOME_OUTSIDE_WINDOW},
+        {59, HOUR_MS, RULES_VERSION_REPLACED_FIRINGS, OUTCOME_DONE},
+        {60, 0, RULES_VERSION_REPLACED_FIRINGS, OUTCOME_DONE},
+        {60, HOUR_MS, RULES_VERSION_REPLACED_FIRINGS - 1, OUTCOME_DONE},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        firings_open_with(&f, (struct timetable_definition){.every_ms = 10 * MINUTE_MS, .window_ms = MINUTE_MS});
+        f.table->numbers.rules_version = cases[i].rules_version;
+        firings_tick_at(&f, cases[i].trigger_s);
+        expect_code(firings_trigger(&f, "key"), OUTCOME_DONE);
+        firings_tick_at(&f, 610); /* opens the next firing */
+        expect_code(ask_within("job", (struct firing_ask){.at_s = 0}, cases[i].within_ms), cases[i].code);
+        fixture_close(&f);
+    }
+}
+
 /* ---- skipped turns ---- */
 
 static void join_waiting(const char *host, uint64_t wait_ms)
@@ -219,6 +244,7 @@ int main(void)
         cmocka_unit_test(only_an_instant_under_an_agreed_clock_can_be_late),
         cmocka_unit_test(an_enforced_timetable_tells_an_early_host_the_time),
         cmocka_unit_test(a_forced_trigger_passes_a_planned_pause),
+        cmocka_unit_test(a_trigger_replaces_a_firing_only_after_its_window),
         cmocka_unit_test(a_pause_of_the_job_ends_the_round_for_a_host_that_would_wait_longer),
         cmocka_unit_test(a_pause_or_drain_of_one_host_skips_only_its_turn),
         cmocka_unit_test(a_pause_or_drain_that_begins_during_the_round_skips_nothing),
