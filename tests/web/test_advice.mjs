@@ -80,6 +80,8 @@ const CASES = [
     ["freezes", { job: "j" }, "#cluster"],
     ["hosts", { prefix: "j" }, "#hosts"],
     ...["firings", "history", "runs", "schedule get", "show"].map((verb) => [verb, { job: "j", host: "h" }, "#/jobs/j"]),
+    ["status", { job: "j" }, "#/jobs/j"],
+    ["status", {}, "#"],
     ["start node", { node: "n9" }, COMMAND],
     ["group get", { group: "g" }, COMMAND],
     ["schedule list", {}, COMMAND],
@@ -96,7 +98,7 @@ async function showAdvice(entry) {
 
 export async function every_advised_verb_is_a_button_a_link_or_a_command() {
     const source = fs.readFileSync(new URL("../../server/problems/advice.c", import.meta.url), "utf8");
-    const verbs = [...source.matchAll(/\.name = "(.+?)"/g)].map(([, verb]) => verb);
+    const verbs = [...source.matchAll(/\[ADVISE_\w+\] = "(.+?)"/g)].map(([, verb]) => verb);
     equal([...new Set(CASES.map(([verb]) => verb))].sort(), [...verbs, "newer verb"].sort(), "the verbs with a case");
     const { nodes: { n1: at } } = await order("single");
     const page = await open(at);
