@@ -20,8 +20,7 @@
  *
  * To "probe" a waiter is to predict the outcome of its acquire, without changing the lock table. To "mark" a queue is
  * to ask the scheduler to probe its waiters in order, until one blocks the rest. A "sweep" probes them all. To "call" a
- * waiter is to select it for a log entry. A "hope" is a called or proposed waiter that is expected to take a free
- * slot. */
+ * waiter is to select it for a log entry. A "hope" is a called or proposed waiter expected to take a free slot. */
 #ifndef BATON_REPLICA_WAIT_QUEUE_H
 #define BATON_REPLICA_WAIT_QUEUE_H
 
