@@ -1,5 +1,5 @@
 # `baton agent`: the jobs of a node by a timetable.
-foreach(part crontab adopt monitor config)
+foreach(part crontab adopt monitor config reader)
     add_subdirectory(${part})
 endforeach()
 
@@ -51,4 +51,4 @@ add_library(baton_agent STATIC
     warnings/file_errors.c
     watch.c)
 target_include_directories(baton_agent PUBLIC ${PROJECT_SOURCE_DIR}/client)
-target_link_libraries(baton_agent PUBLIC baton_adopt baton_agent_config baton_agent_monitor baton_run PkgConfig::JANSSON)
+target_link_libraries(baton_agent PUBLIC baton_adopt baton_agent_monitor baton_agent_reader baton_run PkgConfig::JANSSON)

@@ -40,7 +40,7 @@ FOREIGN = [
     (r"openssl/.*", r"client/shared/bundle/[a-z_]*_tls\.c$"),
     (r"uv\.h", r"server/(storage|peer|sys)/[a-z0-9_]*_uv\.[ch]$|server/(http|tools|batond)/"),
     (r"curl/.*", r"client/lib/[a-z_]*\.[ch]$|(client/(notify|shared/setup)|server/(tools|batond))/[a-z0-9_]*_curl\.[ch]$"),
-    (r"yaml\.h", r"client/agent/config/"),
+    (r"yaml\.h", r"client/agent/reader/"),
     (r"cxxabi\.h", r"client/lib/cpp/baton/themisdb_handler\.hpp$"),  # the C++ runtime names the type of an exception
     (r"cmocka\.h", r"tests/"),
     (r"sanitizer/asan_interface\.h", r"server/replica/libraft/deferred_free\.c$"),  # only in builds with the sanitizer
@@ -150,7 +150,7 @@ def self_test():
         ("client/cli/a.c", '"', "run/job/job.h"),
         ("client/cli/a.c", '"', "baton.h"),
         ("client/agent/a.c", '"', "shared/time/duration.h"),
-        ("client/agent/config/a.c", "<", "yaml.h"),
+        ("client/agent/reader/a.c", "<", "yaml.h"),
         ("client/agent/a.c", "<", "microhttpd.h"),
         ("tests/unit/server/core/a.c", "<", "cmocka.h"),
         ("tests/unit/server/core/a.c", '"', "fixture.h"),

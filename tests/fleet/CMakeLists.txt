@@ -22,7 +22,7 @@ list(TRANSFORM calls REPLACE "\\(" "")
 list(TRANSFORM calls PREPEND --wrap= OUTPUT_VARIABLE wraps)
 list(TRANSFORM calls REPLACE "(.+)" "--redefine-sym=__wrap_\\1=os_\\1" OUTPUT_VARIABLE renames)
 
-set(libraries agent agent_config agent_monitor notify adopt command authority setup bundle run output spec common system firing crontab job time lib)
+set(libraries agent agent_config agent_monitor agent_reader notify adopt command authority setup bundle run output spec common system firing crontab job time lib)
 list(TRANSFORM libraries PREPEND baton_)
 list(TRANSFORM libraries REPLACE "(.+)" "$<TARGET_FILE:\\1>" OUTPUT_VARIABLE archives)
 add_custom_command(

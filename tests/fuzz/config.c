@@ -6,7 +6,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "agent/config/config.h"
+#include "agent/reader/reader.h"
 #include "base/check.h"
 #include "fuzz.h"
 

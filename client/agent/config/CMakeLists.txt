@@ -1,11 +1,6 @@
-pkg_check_modules(YAML REQUIRED IMPORTED_TARGET GLOBAL yaml-0.1)
-
 add_library(baton_agent_config STATIC
     command.c
     config.c
-    crontab_file.c
-    crontab_parts.c
-    crontabs.c
     definition.c
     exec.c
     dropped.c
@@ -21,12 +16,8 @@ add_library(baton_agent_config STATIC
     program.c
     reboot.c
     rejection.c
-    salvage.c
     settings.c
     unit.c
-    variables.c
-    yaml_config.c
-    yaml_file.c
-    yaml_syntax.c)
+    variables.c)
 target_include_directories(baton_agent_config PUBLIC ${PROJECT_SOURCE_DIR}/client)
-target_link_libraries(baton_agent_config PUBLIC baton_agent_monitor baton_common baton_crontab baton_job baton_output baton_spec PkgConfig::JANSSON PkgConfig::YAML)
+target_link_libraries(baton_agent_config PUBLIC baton_agent_monitor baton_common baton_crontab baton_job baton_output baton_spec PkgConfig::JANSSON)

@@ -1,6 +1,6 @@
-/* config: loads and validates the configuration of `baton agent`, from YAML files or from crontabs. The keys of a job
- * are defined in run/spec/keys.c, and the agent's own keys in keys.c of this folder. A `struct config` owns all memory
- * that it and its jobs point to.
+/* config: the validated configuration of `baton agent`, which agent/reader loads from YAML files or crontabs. The keys
+ * of a job are defined in run/spec/keys.c, and the agent's own keys in keys.c of this folder. A `struct config` owns
+ * all memory that it and its jobs point to.
  *
  * A file may contain secrets. Each error therefore has a full message, which stays on this host, and a redacted one
  * that the agent sends to the service. */
@@ -156,20 +156,10 @@ struct config_options {
     bool has_seconds;          /* --seconds: lines may have six or seven time fields, as in the supercronic tool */
     bool is_check;             /* --check: the jobs' environment files are read too */
     bool is_portable;          /* --portable: skip every check that depends on this machine */
-    bool only_identity;        /* read only the agent's identity from an invalid file; see salvage.c */
+    bool only_identity;        /* read only the agent's identity from an invalid file; see reader/salvage.c */
     struct words settings;     /* the KEY=VALUE argument of each --set */
 };
 
-/* Loads one file with default options. Each time zone's table of UTC offsets begins at `now_s`. On an error, returns
- * NULL and sets `why` to "FILE:LINE: reason", or to "FILE: reason" if the error concerns the whole file. */
-struct config *config_load(const char *path, enum config_format format, int64_t now_s, char why[CONFIG_WHY_BYTES]);
-/* Further results of config_load_first, which are available even if the load has failed. */
-struct config_verdict {
-    bool logs_json;                   /* `log_format: json` is set, if the load got far enough to read it */
-    char rejection[CONFIG_WHY_BYTES]; /* like `why`, but safe to send to the service: it does not quote the file */
-};
-struct config *config_load_first(const struct config_options *options, int64_t now_s, char why[CONFIG_WHY_BYTES],
-                                 struct config_verdict *verdict);
 /* Returns a new JSON object that maps the path of each configuration file to a *stamp*: a string that changes when the
  * file does. The stamp is "" for a missing file, and for a pipe that the command line names. `config` supplies the
  * patterns of `include`, and may be NULL. */

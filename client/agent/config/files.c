@@ -1,5 +1,7 @@
 /* Finds the files that the command line and `include` name, decides whether they can be trusted, and reads their text.
  * Where a file's owner and mode are checked, that happens on the same descriptor from which the file is then read. */
+#include "agent/config/files.h"
+
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
@@ -16,7 +18,6 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#include "agent/config/loader.h"
 #include "agent/crontab/crontab.h"
 
 #define SPOOL "/var/spool/cron/"
@@ -457,12 +458,12 @@ static bool file_append(const struct reading *reading, const char *path, bool is
     const json_t *changing = reading->options->changing;
     struct config_files *files = reading->files;
     char absolute[PATH_MAX];
-    /* A load with `only_identity` (see salvage.c) runs only after a failed load. The failed load has already read a
+    /* A load with `only_identity` runs only after a failed load. The failed load has already read a
      * pipe to its end, so the pipe can't be read again. */
     if (reading->options->only_identity && is_stream(path)) {
         return false;
     }
-    identity_make_absolute(path, absolute);
+    path_make_absolute(path, absolute);
     bool is_kept =
         changing != NULL && (json_object_get(changing, path) != NULL || (!is_in_directory && is_stream(path)));
     const struct config_file *old = is_kept ? files_find(&reading->options->previous->files, absolute) : NULL;
@@ -606,7 +607,7 @@ static bool report_if_omitted(void *context, const char *path, bool is_in_direct
     const struct omission_search *search = context;
     const struct config_options *options = search->loader->options;
     char absolute[PATH_MAX];
-    identity_make_absolute(path, absolute);
+    path_make_absolute(path, absolute);
     bool is_being_written = json_object_get(options->changing, path) != NULL;
     return is_being_written || files_find(search->files, absolute) != NULL || files_contain(search->files, path) ||
            is_stream(path) || !may_have_jobs(search->files, path, options->is_portable) ||

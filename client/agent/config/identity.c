@@ -16,22 +16,6 @@
 
 enum { BASE_NAME_BYTES = 64 };
 
-/* Symbolic links are not resolved, because a deployment or a Kubernetes ConfigMap changes their targets with each edit,
- * and the path must stay the same. */
-void identity_make_absolute(const char *path, char *absolute)
-{
-    if (path[0] == '/' || getcwd(absolute, PATH_MAX) == NULL || strcmp(absolute, "/") == 0) {
-        absolute[0] = 0;
-    }
-    for (size_t len; *path != 0; path += len + strspn(path + len, "/")) {
-        size_t used = strlen(absolute);
-        len = strcspn(path, "/");
-        if (len > 1 || (len == 1 && path[0] != '.')) {
-            (void)snprintf(absolute + used, PATH_MAX - used, "/%.*s", (int)len, path);
-        }
-    }
-}
-
 /* Returns the agent's default name, such as agent.yaml-5f0c21d7: the first file's base name, and a hash of all paths
  * and the agent's uid. A prefix from BATON_PREFIX or --set is hashed too, because that is what distinguishes agents
  * that share a file. */
@@ -49,7 +33,7 @@ static const char *default_name(struct config *config, const char *const *paths,
     uint64_t hash = crontab_hash(crontab_hash(CRONTAB_HASH_START, config->path), text);
     for (int i = 1; paths[i] != NULL; i++) {
         char path[PATH_MAX];
-        identity_make_absolute(paths[i], path);
+        path_make_absolute(paths[i], path);
         hash = crontab_hash(hash, path);
     }
     if (config->prefix != NULL && !has_prefix_key) {
@@ -90,7 +74,7 @@ bool identity_read(struct loader *loader, const struct value *mapping)
                            DURATION_TEXT(365 * DAY_MS));
     }
     char path[PATH_MAX];
-    identity_make_absolute(loader->file.file, path);
+    path_make_absolute(loader->file.file, path);
     config->path = client_arena_copy(&config->arena, path);
     return config->path != NULL && identity_read_prefix(loader, prefix) &&
            (name != NULL || (config->name = default_name(config, loader->options->paths,

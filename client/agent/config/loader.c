@@ -7,12 +7,29 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <unistd.h>
 
 /* The capacity is not stored. It is always `count` rounded up to a power of two. */
 void *array_grow(void *array, int count, size_t item_size)
 {
     bool is_full = (count & (count - 1)) == 0;
     return is_full ? reallocarray(array, count > 0 ? 2 * (size_t)count : 1, item_size) : array;
+}
+
+/* Symbolic links are not resolved, because a deployment or a Kubernetes ConfigMap changes their targets with each edit,
+ * and the path must stay the same. */
+void path_make_absolute(const char *path, char *absolute)
+{
+    if (path[0] == '/' || getcwd(absolute, PATH_MAX) == NULL || strcmp(absolute, "/") == 0) {
+        absolute[0] = 0;
+    }
+    for (size_t len; *path != 0; path += len + strspn(path + len, "/")) {
+        size_t used = strlen(absolute);
+        len = strcspn(path, "/");
+        if (len > 1 || (len == 1 && path[0] != '.')) {
+            (void)snprintf(absolute + used, PATH_MAX - used, "/%.*s", (int)len, path);
+        }
+    }
 }
 
 static void __attribute__((format(printf, 4, 0)))
@@ -77,7 +94,7 @@ bool loader_report_unread(struct loader *loader, const char *path, const char *c
 {
     struct client_arena **arena = &loader->config->arena;
     char absolute[PATH_MAX];
-    identity_make_absolute(path, absolute);
+    path_make_absolute(path, absolute);
     struct config_file *file = client_arena_alloc(arena, sizeof *file);
     if (file == NULL || (file->path = file->absolute = client_arena_copy(arena, absolute)) == NULL) {
         return false;
@@ -142,7 +159,7 @@ bool loader_refuse_job(struct loader *loader, struct config_job *job, const char
     }
     char problem[CONFIG_WHY_BYTES];
     char absolute[PATH_MAX];
-    identity_make_absolute(loader->failed.file, absolute);
+    path_make_absolute(loader->failed.file, absolute);
     const char *path = absolute;
     path += strlen(path) > PATH_SHOWN_BYTES ? strlen(path) - PATH_SHOWN_BYTES : 0;
     (void)snprintf(problem, sizeof problem, "%s:%d: %s%s%s", path, loader->failed.line, key != NULL ? key : "",

@@ -1,9 +1,9 @@
-/* loader: the state and functions that the files of this folder share while they load a configuration.
+/* loader: the state of a load, and the steps with which agent/reader turns a file's values into a configuration.
  *
- *     yaml_file.c ────┐   values: key, text,    ┌─ keys.c   which keys are allowed where; the agent's own settings
- *     crontab_file.c ─┴─▶ file and line ───────▶┴─ job.c    timetable and times; with job_keys.c, command.c, …
+ *     a YAML file ─┐   values: key, text,    ┌─ keys.c   which keys are allowed where; the agent's own settings
+ *     a crontab ───┴─▶ file and line ───────▶┴─ job.c    timetable and times; with job_keys.c, command.c, …
  *
- * The first error ends the attempt, which config.c may repeat without the faulty text. A function that fails returns
+ * The first error ends the attempt, which the reader may repeat without the faulty text. A function that fails returns
  * false or NULL, and has either called loader_fail or run out of memory. The service gets errors only in a redacted
  * form, the *summary*. */
 #ifndef BATON_AGENT_CONFIG_LOADER_H
@@ -90,6 +90,8 @@ bool loader_refuse_job(struct loader *loader, struct config_job *job, const char
  * moved, or NULL if out of memory. `array` is then unchanged. */
 void *array_grow(void *array, int count, size_t item_size);
 
+void path_make_absolute(const char *path, char *absolute); /* `absolute` has PATH_MAX bytes */
+
 /* Records an error: sets loader->why to "FILE:LINE: …", and also loader->failed and loader->cause. Returns false. */
 bool loader_fail(struct loader *loader, struct place place, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
@@ -112,16 +114,12 @@ bool value_is_off(const struct value *value); /* whether it is absent, null or e
 /* Returns the job's own value for `key`, else the one in `defaults`, else NULL. */
 const struct value *value_or_default(const struct value *job, const struct value *defaults, const char *key);
 
-/* ---- rejection.c, salvage.c ---- */
+/* ---- rejection.c ---- */
 
 /* Formats a message into loader->cause, with … in place of each argument that is not a job key's name or a duration. */
 void rejection_redact(struct loader *loader, const char *format, va_list arguments);
 /* Replaces loader->cause after a loader_fail whose redacted message would say too little. Returns false. */
 bool rejection_explain(struct loader *loader, const char *cause);
-/* For a load with `only_identity`, which recovers the agent's identity from an invalid file: reads the entries of
- * `mapping` that identify the agent and its service. If parsing failed at `lost_line`, `mapping` may lack the entries
- * from that line on. `lost_line` is 0 if the whole file was parsed. */
-bool salvage_identity(struct loader *loader, struct value *mapping, int lost_line);
 
 /* ---- exec.c ---- */
 
@@ -220,43 +218,7 @@ struct config_job *job_read(struct loader *loader, struct value *mapping, const 
                             const struct config_variable *variables, const char *crontab_command);
 
 bool job_is_defined(const struct loader *loader, const char *id);            /* `id` has no prefix */
-void identity_make_absolute(const char *path, char *absolute);               /* `absolute` has PATH_MAX bytes */
 bool identity_read_prefix(struct loader *loader, const struct value *value); /* if `value` is NULL, uses BATON_PREFIX */
-
-/* ---- files.c, misnamed.c, crontabs.c, crontab_parts.c ---- */
-
-/* Finds and reads the files that the command line names. Call files_close afterwards, even on failure. */
-bool files_read(const struct config_options *options, struct config_files *files);
-const struct config_file *files_find(const struct config_files *files, const char *absolute);
-bool files_copy_text(struct config_files *files, struct config_file *file, const struct config_file *old);
-/* Adds the files that match the NULL-terminated `patterns`, unless an earlier call has. May reallocate files->list. */
-bool files_include(const struct config_options *options, struct config_files *files, char *const *patterns);
-/* After files_include: reports each job file that the patterns miss only because it ends in .yml and not .yaml, or the
- * reverse. */
-bool files_report_endings(struct loader *loader, struct config_files *files);
-/* Whether `path` is one of `files`, under whatever name. */
-bool files_contain(const struct config_files *files, const char *path);
-/* Whether the text of `file` differs from its text in `previous`, which may be NULL. */
-bool file_has_changed(const struct config *previous, const struct config_file *file);
-/* Chooses which of two conflicting YAML files to reject: the one that has changed, else the included one, else `a`. */
-const struct config_file *files_blame(const struct config *previous, const struct config_file *a,
-                                      const struct config_file *b);
-void files_close(struct config_files *files);
-
-/* For a file whose name is not allowed in a directory of crontabs: whether it has a job line, and no name such as *.off
- * that shows that it isn't meant to run. */
-bool misnamed_is_crontab(const char *path, bool has_seconds);
-void misnamed_describe(const char *path, char why[CONFIG_WHY_BYTES]); /* the error, with a name that is free */
-
-/* Reports a setting that has no effect. In a load with `is_tolerant`, that is an error which stops no job, and the
- * function returns true. Otherwise it fails. `cause` must not quote the file, and `detail` is only for the log. */
-bool crontabs_report_dropped(struct loader *loader, struct place place, const char *cause, const char *detail);
-bool crontabs_read(struct loader *loader, const struct config_files *files);
-/* Takes the agent's keys from one crontab. Crontabs are read in two passes: the first collects these keys in
- * loader->settings, and the second applies the file's `prefix` to its jobs. */
-bool crontabs_add_settings(struct loader *loader, const struct value *agent);
-/* Fails if a user's own crontab sets `user` or an agent key, through which it could affect other users. */
-bool crontabs_check_rights(struct loader *loader, int line, const char *key);
 
 /* ---- settings.c ---- */
 
@@ -266,12 +228,5 @@ bool settings_add(struct loader *loader, struct value *mapping, const char *key,
 bool settings_add_options(struct loader *loader, struct value *mapping, enum scope scope);
 /* Validates the --set options. Call it before any file is parsed, so that no file is blamed for a wrong option. */
 bool settings_check_options(struct loader *loader);
-
-/* ---- the file formats (a zero byte must follow the `len` bytes of `text`) ---- */
-
-bool yaml_config_read(struct loader *loader, struct config_files *files);
-/* Parses `text` into *root, which is NULL for an empty file. With `only_identity`, calls salvage_identity instead. */
-bool yaml_file_read(struct loader *loader, const char *text, size_t len, struct value **root);
-bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_users); /* modifies `text` */
 
 #endif

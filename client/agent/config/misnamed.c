@@ -10,7 +10,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "agent/config/loader.h"
+#include "agent/config/files.h"
 #include "agent/crontab/crontab.h"
 #include "shared/time/cron.h"
 

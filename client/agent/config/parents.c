@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/config/loader.h"
+#include "agent/config/files.h"
 
 /* A job in the depth-first search along `after`. */
 struct vertex {

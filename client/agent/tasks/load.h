@@ -5,7 +5,7 @@
 
 #include <jansson.h>
 
-#include "agent/config/config.h"
+#include "agent/reader/reader.h"
 
 enum load_kind {
     LOAD_ALL,        /* reads all files, after a reload signal */

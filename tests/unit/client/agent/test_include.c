@@ -14,7 +14,7 @@
 
 #include <cmocka.h>
 
-#include "agent/config/config.h"
+#include "agent/reader/reader.h"
 
 #define INCLUDE             "include: d/*.yaml\n"
 #define JOBS(jobs)          "jobs:\n" jobs

@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-#include "agent/config/config.h"
+#include "agent/reader/reader.h"
 
 enum { NOW_S = 1767225600 /* 2026-01-01T00:00:00Z */ };
 enum form { PLAIN, CRLF, BOM, UTF16LE_CRLF, UTF16BE, FORMS };

@@ -13,7 +13,7 @@
 
 #include <cmocka.h>
 
-#include "agent/config/config.h"
+#include "agent/reader/reader.h"
 
 enum { NOW_S = 1767225600 /* 2026-01-01T00:00:00Z */, JOBS_PER_VARIABLE = 10 };
 

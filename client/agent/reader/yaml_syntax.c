@@ -1,4 +1,4 @@
-#include "agent/config/yaml_syntax.h"
+#include "agent/reader/yaml_syntax.h"
 
 #include <stdbool.h>
 #include <stdio.h>

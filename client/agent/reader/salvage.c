@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agent/config/loader.h"
+#include "agent/reader/formats.h"
 
 static const char *const identity_keys[] = {"holder", "name", "prefix", "endpoints", "token_file", "ca_file", NULL};
 

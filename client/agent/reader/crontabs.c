@@ -2,13 +2,7 @@
  * second reads each file's jobs. */
 #include <string.h>
 
-#include "agent/config/loader.h"
-
-bool crontabs_report_dropped(struct loader *loader, struct place place, const char *cause, const char *detail)
-{
-    (void)loader_fail(loader, place, "%s%s", cause, detail);
-    return loader->options->is_tolerant && loader_add_error(loader, place.line, cause, loader->why) != NULL;
-}
+#include "agent/reader/formats.h"
 
 static bool read_file(struct loader *loader, const struct config_file *file)
 {

@@ -1,6 +1,6 @@
 /* Reads the main YAML file and the files that it includes into one configuration.
  *
- * An error in an included file ends the load. With `is_tolerant`, config.c then repeats the load with that file's last
+ * An error in an included file ends the load. With `is_tolerant`, reader.c then repeats the load with that file's last
  * valid text, if there is any.
  *
  * With `is_tolerant`, two errors omit only the affected job, because a change in another file can cause them:
@@ -11,7 +11,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "agent/config/loader.h"
+#include "agent/config/files.h"
+#include "agent/reader/formats.h"
 
 /* A parsed file. */
 struct document {

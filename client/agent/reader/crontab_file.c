@@ -1,5 +1,5 @@
-/* Turns the lines of one crontab into values (see loader.h), and those into jobs. As under Debian's cron, a job runs in
- * a shell, and by default with a small environment, in its user's home directory.
+/* Turns the lines of one crontab into values (config/loader.h), and those into jobs. As under Debian's cron, a job
+ * runs in a shell, and by default with a small environment, in its user's home directory.
  *
  * A *setting* is a KEY=VALUE in a `# baton:` or `# baton defaults:` comment. An *agent key*, such as `endpoints`,
  * configures the agent instead of a job. */
@@ -11,11 +11,11 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "agent/config/loader.h"
 #include "agent/config/program.h"
 #include "agent/config/unit.h"
 #include "agent/crontab/crontab.h"
 #include "agent/crontab/host_local.h"
+#include "agent/reader/formats.h"
 #include "base/sandbox.h"
 #include "run/job/user.h"
 #include "shared/system/text.h"

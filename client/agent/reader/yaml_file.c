@@ -2,8 +2,8 @@
  * document tree takes several times the memory. */
 #include <string.h>
 
-#include "agent/config/loader.h"
-#include "agent/config/yaml_syntax.h"
+#include "agent/reader/formats.h"
+#include "agent/reader/yaml_syntax.h"
 
 enum { MAPPING_KEYS_MAX = 1000 };
 

@@ -1,10 +1,16 @@
 /* The agent's own keys in crontabs, such as `endpoints`: which crontabs may set them, and how the keys of several files
- * are merged. */
+ * are merged. Also reports the settings that have no effect. */
 #include <stdio.h>
 #include <string.h>
 
-#include "agent/config/loader.h"
+#include "agent/reader/formats.h"
 #include "shared/system/text.h"
+
+bool crontabs_report_dropped(struct loader *loader, struct place place, const char *cause, const char *detail)
+{
+    (void)loader_fail(loader, place, "%s%s", cause, detail);
+    return loader->options->is_tolerant && loader_add_error(loader, place.line, cause, loader->why) != NULL;
+}
 
 bool crontabs_check_rights(struct loader *loader, int line, const char *key)
 {

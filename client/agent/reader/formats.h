@@ -1,0 +1,33 @@
+/* formats: the functions that the files of this folder share. They fail as config/loader.h describes. */
+#ifndef BATON_AGENT_READER_FORMATS_H
+#define BATON_AGENT_READER_FORMATS_H
+
+#include "agent/config/loader.h"
+
+/* ---- salvage.c ---- */
+
+/* For a load with `only_identity`, which recovers the agent's identity from an invalid file: reads the entries of
+ * `mapping` that identify the agent and its service. If parsing failed at `lost_line`, `mapping` may lack the entries
+ * from that line on. `lost_line` is 0 if the whole file was parsed. */
+bool salvage_identity(struct loader *loader, struct value *mapping, int lost_line);
+
+/* ---- crontabs.c, crontab_parts.c ---- */
+
+/* Reports a setting that has no effect. In a load with `is_tolerant`, that is an error which stops no job, and the
+ * function returns true. Otherwise it fails. `cause` must not quote the file, and `detail` is only for the log. */
+bool crontabs_report_dropped(struct loader *loader, struct place place, const char *cause, const char *detail);
+bool crontabs_read(struct loader *loader, const struct config_files *files);
+/* Takes the agent's keys from one crontab. Crontabs are read in two passes: the first collects these keys in
+ * loader->settings, and the second applies the file's `prefix` to its jobs. */
+bool crontabs_add_settings(struct loader *loader, const struct value *agent);
+/* Fails if a user's own crontab sets `user` or an agent key, through which it could affect other users. */
+bool crontabs_check_rights(struct loader *loader, int line, const char *key);
+
+/* ---- the file formats (a zero byte must follow the `len` bytes of `text`) ---- */
+
+bool yaml_config_read(struct loader *loader, struct config_files *files);
+/* Parses `text` into *root, which is NULL for an empty file. With `only_identity`, calls salvage_identity instead. */
+bool yaml_file_read(struct loader *loader, const char *text, size_t len, struct value **root);
+bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_users); /* modifies `text` */
+
+#endif

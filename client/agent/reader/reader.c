@@ -1,0 +1,128 @@
+/* If one crontab or included file is invalid, a load with `is_tolerant` is usually repeated with that file's last valid
+ * text, or without the file (fall_back decides). config/loader.h describes the steps of a load. */
+#include "agent/reader/reader.h"
+
+#include <limits.h>
+#include <search.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/config/files.h"
+#include "agent/reader/formats.h"
+#include "run/job/user.h"
+
+static void keep_value(void *value)
+{
+    (void)value; /* the arena frees the value */
+}
+
+struct config *config_load(const char *path, enum config_format format, int64_t now_s, char why[CONFIG_WHY_BYTES])
+{
+    struct config_verdict verdict;
+    return config_load_first(&(struct config_options){.paths = {path}, .format = format}, now_s, why, &verdict);
+}
+
+/* Returns the file to reject for the last error, or NULL if the error is not in a file, as with a wrong --set. */
+static struct config_file *file_at_fault(const struct loader *loader, const struct config_files *files)
+{
+    for (int i = 0; i < files->count; i++) {
+        struct config_file *file = &files->list[i];
+        if (file->path == loader->failed.file) {
+            bool is_conflict = loader->has_include && loader->involved != NULL;
+            return is_conflict
+                       ? &files->list[files_blame(loader->options->previous, file, loader->involved) - files->list]
+                       : file;
+        }
+    }
+    return NULL;
+}
+
+static bool record_error(const struct loader *loader, struct config_files *files, struct config_file *file)
+{
+    char error[2 * CONFIG_WHY_BYTES];
+    char summary[CONFIG_WHY_BYTES];
+    if (file->path == loader->failed.file) {
+        file->error_line = loader->failed.line;
+        (void)snprintf(error, sizeof error, "%s", loader->why);
+        (void)snprintf(summary, sizeof summary, "the file is invalid: %s", loader->cause);
+    } else {
+        (void)snprintf(error, sizeof error, "%.400s: rejected because of %s", file->path, loader->why);
+        (void)snprintf(summary, sizeof summary, "rejected because of %.100s:%d: %s", basename(loader->failed.file),
+                       loader->failed.line, loader->cause);
+    }
+    file->error = client_arena_copy(&files->arena, error);
+    file->summary = file->refusal != NULL ? file->refusal : client_arena_copy(&files->arena, summary);
+    file->refusal = NULL;
+    return file->error != NULL && file->summary != NULL;
+}
+
+/* Prepares another attempt after an error: gives the file at fault its last valid text, or no text. Returns false if
+ * the error must end the load. */
+static bool fall_back(const struct loader *loader, struct config_files *files)
+{
+    const struct config *previous = loader->options->previous;
+    struct config_file *file = file_at_fault(loader, files);
+    bool is_essential = files->format == CONFIG_YAML ? file == files->list : files->is_single && previous == NULL;
+    if (!loader->options->is_tolerant || file == NULL || is_essential || (file->error != NULL && file->text == NULL)) {
+        return false;
+    }
+    free(file->text);
+    file->text = NULL;
+    if (file->error != NULL) {
+        return true;
+    }
+    const struct config_file *old = previous != NULL ? files_find(&previous->files, file->absolute) : NULL;
+    bool keeps_jobs = old != NULL && old->text != NULL && (!file->is_absent || previous->files.is_single);
+    return record_error(loader, files, file) && (!keeps_jobs || files_copy_text(files, file, old));
+}
+
+/* Makes one attempt to build the configuration from `files`. After an error, loader->config is NULL. */
+static void load_once(struct loader *loader, struct config_files *files, bool *logs_json)
+{
+    loader->config = calloc(1, sizeof(struct config));
+    (void)loader_fail(loader, loader->file, "out of memory"); /* any other error overwrites this message */
+    bool is_valid = loader->config != NULL && settings_check_options(loader) &&
+                    (files->format == CONFIG_YAML ? yaml_config_read(loader, files) : crontabs_read(loader, files));
+    for (struct account *account = loader->accounts; account != NULL; account = account->next) {
+        user_close(account->user);
+    }
+    tdestroy(loader->schedules, keep_value);
+    client_arena_close(loader->arena);
+    *logs_json = loader->config != NULL && loader->config->logs_json;
+    if (!is_valid) {
+        config_close(loader->config);
+        loader->config = NULL;
+    }
+}
+
+static void describe_rejection(const struct loader *loader, char text[CONFIG_WHY_BYTES])
+{
+    char path[PATH_MAX];
+    char line[16] = "";
+    path_make_absolute(loader->failed.file[0] != '-' ? loader->failed.file : loader->options->paths[0], path);
+    if (loader->failed.line > 0) {
+        (void)snprintf(line, sizeof line, ":%d", loader->failed.line);
+    }
+    (void)snprintf(text, CONFIG_WHY_BYTES, "%.400s%s: %s", path, line, loader->cause);
+}
+
+struct config *config_load_first(const struct config_options *options, int64_t now_s, char why[CONFIG_WHY_BYTES],
+                                 struct config_verdict *verdict)
+{
+    struct config_files files;
+    (void)snprintf(why, CONFIG_WHY_BYTES, "out of memory");
+    *verdict = (struct config_verdict){.rejection = "out of memory"};
+    for (bool goes_on = files_read(options, &files); goes_on;) {
+        struct loader loader = {.options = options, .file = {options->paths[0], 0}, .now_s = now_s, .why = why};
+        load_once(&loader, &files, &verdict->logs_json);
+        if (loader.config != NULL) {
+            loader.config->files = files;
+            return loader.config;
+        }
+        describe_rejection(&loader, verdict->rejection);
+        goes_on = fall_back(&loader, &files);
+    }
+    files_close(&files);
+    return NULL;
+}
