@@ -17,5 +17,7 @@ add_executable(bench_empty empty.c)
 target_link_libraries(bench_empty PRIVATE bench_samples PkgConfig::MHD)
 add_executable(bench_witness witness.c)
 target_link_libraries(bench_witness PRIVATE baton_base)
+add_executable(bench_guarded calls/guarded.c)
+target_link_libraries(bench_guarded PRIVATE baton_lib)
 
-add_custom_target(bench DEPENDS bench_load bench_storm bench_disk bench_empty bench_witness baton batond test_core_memory)
+add_custom_target(bench DEPENDS bench_guarded bench_load bench_storm bench_disk bench_empty bench_witness baton batond test_core_memory)

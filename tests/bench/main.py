@@ -20,6 +20,7 @@ import host_report
 import idle_agents
 import job_output
 import many_ids
+import package_calls
 import report
 import rolling
 import shares
@@ -32,7 +33,7 @@ import timetables
 import worst_requests
 
 PARTS = ("compare", "growth", "memory", "renewals", "stalls", "timetables", "worst-requests", "profile", "agent-starts", "agent-skips", "agent-skips-10x",
-         "run-skips", "idle-agents", "status", "many-ids", "job-output", "rolling", "report", *storm.SCENES)
+         "run-skips", "idle-agents", "status", "many-ids", "job-output", "rolling", "report", "package-calls", *storm.SCENES)
 
 
 def parse():
@@ -45,6 +46,8 @@ def parse():
     parser.add_argument("--seconds", type=float, help="of each load in each round; default: 2, or 0.6 with closed-loop")
     parser.add_argument("--against", metavar="BATOND", type=os.path.abspath, help="another build takes part, as `baton before`")
     parser.add_argument("--against-baton", metavar="BATON", type=os.path.abspath, help="the same for the client in agent-starts, run-skips and many-ids")
+    parser.add_argument("--against-packages", metavar="CHECKOUT", type=os.path.abspath, action="append", default=[],
+                        help="the same for the language packages in package-calls; may be repeated")  # fmt: skip
     parser.add_argument("--no-peers", action="store_true", help="without etcd, ZooKeeper and Redis")
     options = parser.parse_args()
     if options.seconds is None:
@@ -91,6 +94,7 @@ def main():
         "many-ids": lambda: many_ids.measure(options.rounds, options.against, options.against_baton),
         "rolling": lambda: rolling.measure(options.rounds, options.against),
         "report": lambda: host_report.measure(options.rounds),
+        "package-calls": lambda: package_calls.measure(options.rounds, options.against_packages),
         "run-skips": lambda: skips.measure(options.rounds, options.against_baton),
         **{scene: functools.partial(storm.measure, scene, options.rounds, not options.no_peers, options.against) for scene in storm.SCENES},
     }

@@ -143,10 +143,16 @@ def of_host_report(results: dict[str, dict[str, list[float]]]) -> Iterator[str]:
                 ([case, *map(spread, figures.values())] for case, figures in results.items()))  # fmt: skip
 
 
+def of_package_calls(results: dict[str, dict[str, dict[str, list[float]]]]) -> Iterator[str]:
+    for scene, programs in results.items():
+        yield table(f"A guarded call: {scene}", ["", "time ÷ etcd's", "time, ms", "CPU of the program, ms", "peak RSS, MiB"],
+                    ([name, *map(spread, figures.values())] for name, figures in programs.items()))  # fmt: skip
+
+
 def text(results):
     parts = {"compare": of_comparison, "closed-loop": of_closed_loop, "growth": of_growth, "memory": of_memory, "renewals": of_renewals,
              "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips, "job-output": of_job_output,
-             "agent-skips-10x": of_agent_skips, "worst-requests": of_worst_requests,
+             "agent-skips-10x": of_agent_skips, "worst-requests": of_worst_requests, "package-calls": of_package_calls,
              "idle-agents": of_idle_agents, "status": of_status, "many-ids": of_many_ids, "rolling": of_rolling, "report": of_host_report,
              "stalls": of_stalls, "timetables": of_stalls, "profile": of_profile, **dict.fromkeys(storm.SCENES, of_storm)}  # fmt: skip
     head = "# Benchmark results\n\n" + "".join(f"- {name}: {value}\n" for name, value in results["run"].items())
