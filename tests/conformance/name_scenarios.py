@@ -3,6 +3,8 @@
 A silent name gets no answer until the scenario has seen the result, so a client that waits for the lookup fails."""
 
 import contextlib
+import os
+import pathlib
 
 import marks
 from call import Call, Driver
@@ -17,6 +19,19 @@ BATCH = 20
 def start(driver: Driver, names: NameServer, hosts: list[str], port: int, job: str, **fields: object) -> Call:
     endpoints = ",".join(f"http://{host}:{port}" for host in hosts)
     return Driver([*names.prefix, *driver.command]).start(endpoints, job, {"no_proxy": "*"}, timeout_ms=20000, **fields)
+
+
+def wait_disconnected(call: Call) -> None:
+    """A package may keep its connections for a moment, and then needs no lookup."""
+    process = pathlib.Path(f"/proc/{call.process.pid}")
+
+    def is_disconnected() -> bool:
+        connections = {f"socket:[{line.split()[9]}]" for line in (process / "net/tcp").read_text().splitlines()}
+        with contextlib.suppress(FileNotFoundError):
+            return connections.isdisjoint(map(os.readlink, (process / "fd").iterdir()))
+        return False
+
+    wait_for(is_disconnected, "the idle client closes its connections", pause=0.1)
 
 
 def check_success(call: Call, job: str) -> None:
@@ -103,6 +118,7 @@ def check_last_address(driver: Driver, fault: str) -> None:
         endpoints = f"http://pod.invalid:{pod.port},{other.url}"
         call = Driver([*names.prefix, *driver.command]).start(endpoints, job, {"no_proxy": "*"}, timeout_ms=20000, batch=1)
         equal(call.wait("batch")["ran"], 1, f"the jobs that ran in {call}")
+        wait_disconnected(call)
 
         names.known.clear()
         names.failing = {"pod.invalid"} if fault == "failing" else set()
@@ -131,6 +147,7 @@ def test_name_service_dies_between_firings(driver: Driver) -> None:
         names.known.add(hosts[0])
         call = start(driver, names, hosts, shared_node().http_port, job, batch=1)
         equal(call.wait("batch")["ran"], 1, f"the jobs that ran in {call}")
+        wait_disconnected(call)
         names.silent.update(hosts)
         call.send(do="continue")
         call.send(do="return")

@@ -55,6 +55,7 @@ class Case(unittest.TestCase):
         self.until(lambda: api("GET", f"/locks/{self.name}")["waiting"] == count)
 
     def tearDown(self):
+        baton_client._idle.close_all()  # instead of waiting a second
         self.until(lambda: not any(thread.name.startswith("baton") for thread in threading.enumerate()))
 
 

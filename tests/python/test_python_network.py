@@ -3,6 +3,7 @@
 import contextlib
 import signal
 import socket
+import time
 
 import marks
 import suite
@@ -10,8 +11,8 @@ from call import Driver
 from certificates import Issuer
 from client_setups import Balancer
 from clients import wait_waiting
-from fixtures import url
-from harness import Cluster, check, equal
+from fixtures import FaultyProxy, outcomes, shared_node, url
+from harness import Cluster, check, equal, unique
 from python_setup import PACKAGE, PYTHON, directory, run
 from test_client_tls import https_node
 
@@ -42,6 +43,24 @@ def test_https_through_a_proxy():
         driver.start(node.url, "job", env, ca_file=str(issuer.certificate)).finish()
         check(proxy.connections == connections, "a loopback endpoint used the proxy")
     node.kill()
+
+
+class Stutterer(FaultyProxy):
+    """Stops in the middle of each response, for longer than the caller waits without a thread."""
+
+    def _responses(self, node, client, _loses):
+        with contextlib.suppress(OSError):
+            while part := node.recv(65536):
+                client.sendall(part[:40])
+                time.sleep(0.3)
+                client.sendall(part[40:])
+
+
+def test_a_thread_continues_a_response_that_has_begun():
+    node, name = shared_node(), unique("job")
+    with Stutterer(node) as proxy:
+        driver.start(proxy.url, name).finish()
+    equal(outcomes(node, name), ["succeeded"], "the runs")
 
 
 # The certificates come through a pipe, and only once the interpreter has begun to exit. Exit handlers run in reverse order.

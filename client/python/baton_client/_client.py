@@ -16,7 +16,7 @@ from ._session import Session
 
 
 class Client:
-    """Where the service is and how to authenticate. It keeps nothing open, so it can be shared by threads and across a fork.
+    """Where the service is and how to authenticate. It can be shared by threads and across a fork, and closes idle connections by itself.
 
     The defaults come from BATON_ENDPOINT, BATON_HOLDER (else the host name), BATON_TOKEN_FILE, BATON_CA_FILE and
     BATON_TIMEOUT (else 10 s). `timeout` bounds one call to the service, across all endpoints.

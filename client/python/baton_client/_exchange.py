@@ -1,9 +1,8 @@
-"""One HTTP request to one endpoint. It runs in its own thread, so that the caller can hedge it and abort it."""
+"""One HTTP request to one endpoint. Unless it ends quickly, it runs in its own thread, so that the caller can hedge it and abort it."""
 
 from __future__ import annotations
 
 import atexit
-import base64
 import contextlib
 import http.client
 import json
@@ -16,24 +15,24 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
-from urllib.parse import unquote
 
 from . import _green
-from ._config import Config
+from ._connection import Connection
 from ._errors import AccessDenied, BatonError, EndpointError, InvalidArgument, Unavailable, UntrustedCertificate
-from ._resolver import NO_SUCH_HOST, resolve
+from ._resolver import NO_SUCH_HOST
+from ._wire import MAX_RESPONSE_BYTES, Reply, parse_whole, read_rest
 
 Json = dict[str, Any]
-MAX_RESPONSE_BYTES = 1 << 20
+TLS_RECORD_BYTES = 16384  # a shorter read would leave data where no selector sees it
 CONTINUE_TIMEOUT = 0.5
 EXIT_TIMEOUT = 30.0  # only reached if reading the CA file hangs
-PLAIN_TEXT = ("wrong version number", "packet length too long", "record layer failure")  # in a handshake, by OpenSSL version
+BOOTTIME = getattr(time, "CLOCK_BOOTTIME", None)
+QUICK_SELECTOR = getattr(selectors, "PollSelector", selectors.SelectSelector)  # opens no descriptor of its own
 
 
 def now() -> float:
     """Monotonic seconds. On Linux they include time spent suspended."""
-    boottime = getattr(time, "CLOCK_BOOTTIME", None)
-    return time.monotonic() if boottime is None else time.clock_gettime(boottime)
+    return time.monotonic() if BOOTTIME is None else time.clock_gettime(BOOTTIME)
 
 
 @dataclass(frozen=True)
@@ -73,107 +72,6 @@ class Response:
         return InvalidArgument(self.detail, self.code)
 
 
-class Connection(http.client.HTTPConnection):
-    """A connection that another thread can abort at any stage after name resolution."""
-
-    def __init__(self, config: Config, index: int, turn: int, may_defer: bool, lookup_patience: float) -> None:
-        self.config, self.index, self.endpoint = config, index, config.endpoints[index]
-        super().__init__(self.endpoint.host, self.endpoint.port)
-        self.default_port = 443 if self.endpoint.scheme == "https" else 80
-        self.prefix = self.endpoint.path
-        self.is_proxied = False
-        self.uses_last_address = False
-        self.proxy_headers: dict[str, str] = {}
-        self._turn, self._may_defer, self._lookup_patience = turn, may_defer, lookup_patience
-        self._handle: socket.socket | None = None  # a duplicate, because TLS takes over the original
-        self._aborted = False
-        self._mutex = threading.Lock()
-
-    def abort(self) -> None:
-        with self._mutex:
-            self._aborted = True
-            if self._handle is not None:
-                with contextlib.suppress(OSError), self._handle:
-                    self._handle.shutdown(socket.SHUT_RDWR)
-
-    @property
-    def is_ending(self) -> bool:
-        """Whether it was aborted after name resolution, so that its thread no longer waits for the network."""
-        return self._aborted and self._handle is not None
-
-    def connect(self) -> None:
-        proxy = self.endpoint.proxy()
-        self.is_proxied = proxy is not None
-        if proxy is None:
-            self._dial(self.host, self.port)
-        else:
-            self._dial(proxy.hostname, proxy.port or 1080)
-            credentials = base64.b64encode(unquote(f"{proxy.username}:{proxy.password or ''}").encode()).decode()
-            headers = {"Proxy-Authorization": f"Basic {credentials}"} if proxy.username else {}
-            if self.endpoint.scheme == "https":
-                self._open_tunnel(headers)
-            else:
-                self.prefix, self.proxy_headers = str(self.endpoint), headers
-        if self.endpoint.scheme == "https":
-            self._start_tls()
-
-    def _start_tls(self) -> None:
-        try:
-            context = self.config.tls_context()
-        except InvalidArgument as error:  # it was valid when the client was created, so it may be in the middle of a rotation
-            raise EndpointError(str(error), endpoint_error="certificate") from None
-        try:
-            self.sock = context.wrap_socket(self.sock, server_hostname=self.host)
-        except ssl.SSLError as error:
-            if any(phrase in str(error) for phrase in PLAIN_TEXT):
-                raise EndpointError("the server does not speak TLS: use http://", endpoint_error="wrong_scheme") from None
-            raise
-
-    def speaks_tls(self) -> bool:
-        """Tries a handshake on a new connection. Nothing is sent over it, so any certificate will do."""
-        self.close()
-        try:
-            self._dial(self.host, self.port)
-            ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT).wrap_socket(self.sock, server_hostname=self.host).close()
-        except OSError as error:
-            return isinstance(error, ssl.SSLCertVerificationError)
-        return True
-
-    def _dial(self, host: str | None, port: int) -> None:
-        """Each retry starts at another of the host's addresses, in case one is silent."""
-        addresses, self.uses_last_address = resolve(host, port, self._may_defer, self._lookup_patience, lambda: self._aborted)
-        start = self._turn % len(addresses)
-        for family, kind, protocol, _, address in (*addresses[start:], *addresses[:start]):
-            try:
-                with self._mutex:
-                    if self._aborted:
-                        raise ConnectionAbortedError
-                    if self._handle is not None:
-                        self._handle.close()
-                    self.sock = socket.socket(family, kind, protocol)
-                    self._handle = self.sock.dup()
-                self.sock.settimeout(None)
-                self.sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-                self.sock.connect(address)
-                return
-            except OSError as error:
-                failure = error
-                with self._mutex:
-                    self.close()
-                    if self._handle is not None:
-                        self._handle.close()
-        raise failure
-
-    def _open_tunnel(self, headers: dict[str, str]) -> None:
-        target = str(self.endpoint).split("/")[2]
-        lines = [f"CONNECT {target} HTTP/1.1", f"Host: {target}", *(f"{name}: {value}" for name, value in headers.items())]
-        self.sock.sendall(("\r\n".join(lines) + "\r\n\r\n").encode())
-        with http.client.HTTPResponse(self.sock, method="CONNECT") as response:
-            response.begin()
-            if response.status != 200:
-                raise OSError(f"the proxy refused the tunnel with HTTP status {response.status}")
-
-
 class Exchange(threading.Thread):
     def __init__(self, connection: Connection, message: Message, wait: float, notify: Callable[[], None], probes_tls: bool) -> None:
         super().__init__(name="baton-request", daemon=True)
@@ -187,12 +85,43 @@ class Exchange(threading.Thread):
         self.retry_after = 0.0
         self.result: Response | BatonError | None = None
         self.ended = threading.Event()  # join() hangs if gevent patched threads after this class was defined
+        self._unsent: bytes | None = None  # the rest of a request that `try_without_thread` has begun
+        self._received = b""
+
+    def try_without_thread(self, until: float) -> bool:
+        """Uses the open connection in the calling thread. Returns whether there is a result.
+
+        If not, `start` continues from there, and also meets any error of the connection again."""
+        sock = self.connection.sock
+        self._unsent = b"".join(self._encode())
+        if sock.getblocking():
+            sock.setblocking(False)
+        try:
+            self._unsent = self._unsent[sock.send(self._unsent) :]
+        except OSError:
+            return False
+        with QUICK_SELECTOR() as selector:  # outside `try`, because a signal handler of the program may raise an OSError here
+            selector.register(sock, selectors.EVENT_READ)
+            while not self._unsent and now() < until and selector.select(until - now()) and self._receive_some():
+                if reply := parse_whole(self._received):
+                    self.result = self._interpret(reply)
+                    return True
+        return False
+
+    def _receive_some(self) -> bool:
+        """Returns whether more can come."""
+        try:
+            data = self.connection.sock.recv(TLS_RECORD_BYTES)
+        except OSError as error:
+            return isinstance(error, ssl.SSLWantReadError)
+        self._received += data
+        return bool(data) and len(self._received) < MAX_RESPONSE_BYTES
 
     def run(self) -> None:
         result: Response | BatonError
         try:
             self._send()
-            result = self._receive()
+            result = self._interpret(read_rest(self._received, self.connection.sock))
         except BatonError as error:
             result = error
         except (OSError, ValueError, http.client.HTTPException) as error:
@@ -221,11 +150,9 @@ class Exchange(threading.Thread):
             return EndpointError("the server expects TLS: use https://", endpoint_error="wrong_scheme")
         return Unavailable(str(error) or type(error).__name__)
 
-    def _send(self) -> None:
-        connection, message = self.connection, self.message
-        token = connection.config.token()
-        if connection.sock is None:
-            connection.connect()
+    def _encode(self) -> tuple[bytes, bytes]:
+        """The request's head and body."""
+        message, token = self.message, self.connection.config.token()
         body = {**(message.body or {}), **({"wait_ms": round(self.wait * 1000)} if self.wait else {})}
         payload = json.dumps(body).encode() if body else b""
         headers = {
@@ -234,12 +161,22 @@ class Exchange(threading.Thread):
             "Content-Type": "application/json" if payload else None,
             "Content-Length": str(len(payload)) if payload else None,
             "Expect": "100-continue" if self.wait else None,
-            **connection.proxy_headers,
         }
-        present = {name: value for name, value in headers.items() if value}
-        connection.request(message.method, connection.prefix + message.path, None if self.wait else payload or None, present)
+        return self.connection.request_head(message.method, message.path, headers), payload
+
+    def _send(self) -> None:
+        connection = self.connection
+        if connection.sock is None:
+            connection.connect()
+        assert connection.sock is not None
+        connection.sock.setblocking(True)
+        if self._unsent is not None:
+            if self._unsent:
+                connection.sock.sendall(self._unsent)
+            return
+        head, payload = self._encode()
+        connection.sock.sendall(head if self.wait else head + payload)
         if self.wait:  # the interim response tells a waiting request from one that went to a paused node
-            assert connection.sock is not None
             with selectors.DefaultSelector() as selector:
                 selector.register(connection.sock, selectors.EVENT_READ)
                 is_readable = bool(selector.select(CONTINUE_TIMEOUT))
@@ -247,12 +184,13 @@ class Exchange(threading.Thread):
             self.accepted = is_readable and (connection.endpoint.scheme == "https" or bool(connection.sock.recv(1, socket.MSG_PEEK)))
             self.notify()
             with contextlib.suppress(OSError):  # the server may have rejected the headers and closed
-                connection.send(payload)
+                connection.sock.sendall(payload)
 
-    def _receive(self) -> Response | BatonError:
-        with self.connection.getresponse() as response:
-            status, data = response.status, response.read(MAX_RESPONSE_BYTES)
-            retry_after, content_type = response.getheader("Retry-After", ""), response.getheader("Content-Type", "")
+    def _interpret(self, reply: Reply) -> Response | BatonError:
+        status, headers, data, ends_connection = reply
+        if ends_connection:
+            self.connection.close()
+        retry_after, content_type = headers.get("retry-after", ""), headers.get("content-type", "")
         self.status, self.retry_after = status, float(retry_after) if retry_after.isdecimal() else 0.0
         if status == 414 and self.message.method == "DELETE":
             return Response(status, {"detail": "the URL is too long"}, self.sent)

@@ -18,6 +18,8 @@ import threading
 from collections.abc import Callable
 from typing import Any, TypeVar
 
+from . import _threads
+
 T = TypeVar("T")
 log = logging.getLogger("baton")
 
@@ -48,6 +50,10 @@ def stalling_library() -> str | None:
     if _has_background_loop():
         return None
     return "gevent before 21.1" if _gevent() else "eventlet" if _eventlet() else None
+
+
+def may_be_patched() -> bool:
+    return "gevent.monkey" in sys.modules or "eventlet.patcher" in sys.modules
 
 
 def sockets_end_with_thread() -> bool:
@@ -88,10 +94,17 @@ def _background_loop() -> Any:
     return _background_loops[process]
 
 
+def start_thread(function: Callable[[], object], name: str) -> None:
+    if may_be_patched():  # a thread may be a greenlet, or own an event loop, so it is not used again
+        threading.Thread(target=function, name=name, daemon=True).start()
+    else:
+        _threads.start(function)
+
+
 def start_in_background(function: Callable[[], object], name: str) -> None:
     """Starts `function` in a thread that keeps running while the program blocks."""
     if not _has_background_loop():
-        threading.Thread(target=function, name=name, daemon=True).start()
+        start_thread(function, name)
         return
     program_loop = _gevent().get_hub().loop
 

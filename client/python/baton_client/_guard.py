@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import concurrent.futures
 import contextlib
 import contextvars
 import functools
@@ -13,7 +14,7 @@ import threading
 from collections.abc import Callable, Coroutine
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 
-from . import _interrupt
+from . import _green, _interrupt
 from ._acquire import Acquisition
 from ._celery_retry import Delivery, current_delivery
 from ._config import Config
@@ -42,15 +43,14 @@ def current() -> Lock:
     return lock
 
 
-async def _in_thread(function: Callable[[], T], on_cancel: Callable[[], None]) -> tuple[asyncio.Future[T], BaseException | None]:
+async def _in_thread(function: Callable[[], T], on_cancel: Callable[[], None]) -> tuple[concurrent.futures.Future[T], BaseException | None]:
     """Runs `function` to its end even if the task is cancelled. Returns its future, and the cancellation to raise afterwards.
 
     It gets its own thread, because long waits would exhaust the loop's default executor."""
     import asyncio
-    import concurrent.futures
 
     result: concurrent.futures.Future[T] = concurrent.futures.Future()
-    loop = asyncio.get_running_loop()
+    loop, has_ended, cancellation = asyncio.get_running_loop(), asyncio.Event(), None
 
     def run() -> None:
         try:
@@ -58,17 +58,16 @@ async def _in_thread(function: Callable[[], T], on_cancel: Callable[[], None]) -
         except BaseException as error:
             result.set_exception(error)
         with contextlib.suppress(RuntimeError):  # the loop is closed
-            loop.call_soon_threadsafe(lambda: None)  # under gevent, asyncio may take this thread for its own and not wake the loop
+            loop.call_soon_threadsafe(has_ended.set)
 
-    threading.Thread(target=run, name="baton-call", daemon=True).start()
-    future, cancellation = asyncio.wrap_future(result), None
-    while not future.done():
+    _green.start_thread(run, "baton-call")
+    while not has_ended.is_set():
         try:
-            await asyncio.wait([future])
+            await has_ended.wait()
         except asyncio.CancelledError as error:
             cancellation = error
             on_cancel()
-    return future, cancellation
+    return result, cancellation
 
 
 class Guard:

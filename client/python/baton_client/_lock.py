@@ -75,7 +75,7 @@ class Lock:
         self._callbacks: list[Callable[[], object]] = []
         self._mutex = _green.unpatched("allocate_lock")()
         self._is_cancelled = False
-        self._session = Session(lease.config)
+        self._session = Session(lease.config, may_block=False)
         self._failed_renewals = 0  # in a row
         self._keeper_ended = threading.Event()
         self._kill_timer = _open_kill_timer() if kill else None

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import math
 import os
 import re
@@ -107,6 +108,13 @@ def _host_zone() -> str:
         return zone_name(setting or "UTC")
     if os.name == "posix" and not os.path.exists(setting):
         return "UTC"  # as in the C library
+    file = os.stat(setting) if os.name == "posix" else None
+    return _zone_of_file(setting, (file and (file.st_ino, file.st_ctime_ns), time.tzname, time.timezone))
+
+
+@functools.lru_cache(maxsize=1)
+def _zone_of_file(setting: str, version: object) -> str:
+    """`version` changes with the file, and with the zone of the C library."""
     link = os.readlink(setting) if os.path.islink(setting) else setting
     names = [path for path in (setting, link, os.path.realpath(setting)) if "zoneinfo/" in path]
     with contextlib.suppress(OSError):

@@ -7,9 +7,11 @@ import random
 import threading
 from collections.abc import Callable
 
+from . import _green, _idle
 from ._config import Config
+from ._connection import Connection
 from ._errors import AccessDenied, BatonError, EndpointError, InvalidArgument, Unavailable, UntrustedCertificate
-from ._exchange import Connection, Exchange, Message, Response, now
+from ._exchange import Exchange, Message, Response, now
 from ._resolver import Deferred
 
 log = logging.getLogger("baton")
@@ -18,6 +20,7 @@ MAX_OPEN = 4
 LEAST_ROUNDS = 3  # before wrong endpoints end a call: a load balancer may have one bad node
 MAX_PATIENCE = 1.0
 MAX_SLEEP = 0.5  # timeouts don't count suspension, so the clock is read this often
+MAX_BLOCK = 0.25  # for so long, a caller waits for a response by itself, and does not notice `stop`
 FIRST_WAIT_CHECK = 4.0
 MAX_WAIT_CHECK = 32.0
 
@@ -28,10 +31,13 @@ def backoff(failures: int) -> float:
 
 
 class Session:
-    """A sequence of calls that share a connection. One thread uses it at a time, and any thread may stop it."""
+    """A sequence of calls that share a connection. One thread uses it at a time, and any thread may stop it.
 
-    def __init__(self, config: Config) -> None:
+    Without `may_block`, all requests get threads, so that not even a token file that hangs can delay the caller."""
+
+    def __init__(self, config: Config, may_block: bool = True) -> None:
         self.config = config
+        self.may_block = may_block and not _green.may_be_patched()
         self.stopped = False
         self.idle: Connection | None = None
         self._wakeups = threading.Semaphore(0)  # a queue would block eventlet's loop, or be bound to the gevent loop of its creator
@@ -49,9 +55,8 @@ class Session:
 
     def close(self) -> None:
         if self.idle is not None:
-            self.idle.abort()
-            self.idle.close()
-            self.idle = None
+            connection, self.idle = self.idle, None
+            _idle.keep(connection)
 
     def call(self, message: Message, timeout: float, wait: float = 0, is_queued: Callable[[], bool] = lambda: True) -> Response:
         """Returns the first decisive response. The service may hold the request for `wait`, as long as `is_queued()` confirms it."""
@@ -93,7 +98,8 @@ class _Call:
             if now() >= self.deadline or (not self.open and (is_turned_away or self.is_too_late(now()) or self.is_futile())):
                 break
             due = self.tend_waiter(is_queued) or self.start_if_due()
-            self.session.sleep(min(due, self.deadline))
+            if due > now():
+                self.session.sleep(min(due, self.deadline))
         raise self.misconfiguration() or Unavailable(f"lock service unavailable: {self.explain()}")
 
     def is_futile(self) -> bool:
@@ -137,7 +143,8 @@ class _Call:
         if self.session.idle is not None and self.session.idle.index != index:
             self.session.close()
         may_defer = self.started + 1 < self.count
-        connection = self.session.idle or Connection(self.config, index, self.started // self.count, may_defer, self.patience / 4)
+        kept = self.session.idle or (None if self.started else _idle.take(self.config, index))  # after a failure, all of them may be dead
+        connection = kept or Connection(self.config, index, self.started // self.count, may_defer, self.patience / 4)
         self.session.idle = None
         if self.started:  # the next call should not begin at an endpoint that has failed
             self.config.preferred = index
@@ -145,12 +152,21 @@ class _Call:
         # A load balancer drops connections too, and a probe at each drop could always take its one live node's turn.
         probes_tls = self.drops[index] == 1
         exchange = Exchange(connection, self.message, left if left >= 0.001 else 0, self.session.wake, probes_tls)
-        exchange.start()
-        self.open.append(exchange)
         self.first, self.started = index + 1, self.started + 1
         self.hedge_at = now() + self.patience
         self.not_before[index] = now() + self.patience * self.count
-        return self.hedge_at
+        has_ended = kept is not None and self.session.may_block and not exchange.wait and self.try_without_thread(exchange)
+        if not has_ended:
+            exchange.start()
+        self.open.append(exchange)
+        return 0 if has_ended else self.hedge_at
+
+    def try_without_thread(self, exchange: Exchange) -> bool:
+        try:
+            return exchange.try_without_thread(min(now() + MAX_BLOCK, self.hedge_at, self.deadline))
+        except BaseException:
+            exchange.connection.end()
+            raise
 
     def finish(self, exchange: Exchange) -> Response | None:
         self.open.remove(exchange)
@@ -162,7 +178,7 @@ class _Call:
             if connection.sock is None or connection.uses_last_address:  # the server has closed it, or a new lookup is due
                 self.session.close()
             return result
-        connection.abort()
+        connection.end()
         if isinstance(result, Deferred):
             self.not_before[connection.index] = self.hedge_at = 0
             return None
