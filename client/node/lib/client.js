@@ -2,6 +2,7 @@
 
 const { types } = require("node:util");
 const { Acquisition, errorOf } = require("./acquire.js");
+const { now } = require("./clock.js");
 const { configure } = require("./config.js");
 const { InvalidError, UnavailableError } = require("./errors.js");
 const { call } = require("./failover.js");
@@ -15,8 +16,20 @@ const { generatorError, runUnder } = require("./run.js");
  * @typedef {import("../index").LockOptions} LockOptions
  */
 
-/** @type {WeakMap<object, import("./config.js").Config>} */
-const configs = new WeakMap();
+/** New calls then get new connections, so that even a busy program looks the names up again. */
+const SHARED_FOR_MS = 10_000;
+
+/** @type {WeakMap<object, Connections>} */
+const clients = new WeakMap();
+
+/** @param {object} baton */
+function connectionsOf(baton) {
+    const connections = clients.get(baton);
+    if (connections && now() >= connections.createdAt + SHARED_FOR_MS) {
+        clients.set(baton, new Connections(connections.config));
+    }
+    return clients.get(baton);
+}
 
 /** @param {unknown} fn */
 function checkNotGenerator(fn) {
@@ -34,32 +47,28 @@ function checkNotGenerator(fn) {
  * @returns {Promise<import("../index").Result<any>>}
  */
 async function guard(baton, name, options, fn, scheduler = {}) {
-    const config = configs.get(baton);
-    if (!config || typeof fn !== "function") {
-        throw new InvalidError(config ? "withLock needs a function to run" : "expected an instance of Baton");
+    const connections = connectionsOf(baton);
+    if (!connections || typeof fn !== "function") {
+        throw new InvalidError(connections ? "withLock needs a function to run" : "expected an instance of Baton");
     }
     checkNotGenerator(fn);
+    const { config } = connections;
     const id = scheduleIdOf(name, config.holder, options);
-    const connections = new Connections(config);
-    try {
-        const acquired = await new Acquisition(connections, { id, name }, options, scheduler).run().catch((error) => {
-            if (error instanceof InvalidError && error.endpointError) {
-                config.log("error", `schedule ${id} cannot run: ${error.message}`);
-            } else if (error instanceof UnavailableError) {
-                config.log("warn", `schedule ${id} skipped — ${error.message}`);
-            }
-            throw error;
-        });
-        return acquired instanceof Lease ? { ran: true, value: await runUnder(acquired, fn, options) } : acquired;
-    } finally {
-        connections.close();
-    }
+    const acquired = await new Acquisition(connections, { id, name }, options, scheduler).run().catch((error) => {
+        if (error instanceof InvalidError && error.endpointError) {
+            config.log("error", `schedule ${id} cannot run: ${error.message}`);
+        } else if (error instanceof UnavailableError) {
+            config.log("warn", `schedule ${id} skipped — ${error.message}`);
+        }
+        throw error;
+    });
+    return acquired instanceof Lease ? { ran: true, value: await runUnder(acquired, fn, options) } : acquired;
 }
 
 class Baton {
     /** @param {import("../index").ClientOptions} options */
     constructor(options = {}) {
-        configs.set(this, configure(options));
+        clients.set(this, new Connections(configure(options)));
     }
 
     /**
@@ -76,11 +85,11 @@ class Baton {
      * @param {LockOptions} [options]
      */
     async withdraw(name, options) {
-        const config = /** @type {import("./config.js").Config} */ (configs.get(this));
+        const connections = /** @type {Connections} */ (connectionsOf(this));
+        const { config } = connections;
         const id = scheduleIdOf(name, config.holder, { eachHost: options?.eachHost });
         const path = `/schedules/${id}/timetable?holder=${encodeURIComponent(config.holder)}`;
-        const connections = new Connections(config);
-        const response = await call(connections, { method: "DELETE", path }).finally(() => connections.close());
+        const response = await call(connections, { method: "DELETE", path });
         if (response.status >= 300 && response.body.code !== "not_found") {
             throw errorOf(response);
         }
@@ -89,7 +98,7 @@ class Baton {
 
 /** @param {object} baton */
 function logOf(baton) {
-    return configs.get(baton)?.log ?? (() => {});
+    return clients.get(baton)?.config.log ?? (() => {});
 }
 
 module.exports = { Baton, checkNotGenerator, guard, logOf };

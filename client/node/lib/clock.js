@@ -5,6 +5,8 @@ const timers = require("node:timers/promises");
 
 // os.uptime() has a resolution of one second on some systems.
 const UPTIME_RESOLUTION_MS = 1100;
+// It reads a file, so a reading is used for this long, unless the time of day jumps, as it does after a suspension.
+const UPTIME_REUSE_MS = 100;
 
 const monotonicMs = () => Number(process.hrtime.bigint()) / 1e6;
 
@@ -12,13 +14,18 @@ const monotonicMs = () => Number(process.hrtime.bigint()) / 1e6;
 let offsets = new Float64Array(new SharedArrayBuffer(16));
 offsets[0] = os.uptime() * 1000 - monotonicMs();
 
+let lastReading = { monotonic: -Infinity, wall: 0 };
+
 /** Monotonic milliseconds. The monotonic clock stops while the machine is suspended, so the uptime's lead is added. */
 function now() {
-    const uptime = os.uptime() * 1000;
     const monotonic = monotonicMs();
-    const lead = uptime - monotonic - offsets[0];
-    if (lead - offsets[1] > UPTIME_RESOLUTION_MS) {
-        offsets[1] = lead;
+    const wall = Date.now();
+    if (monotonic - lastReading.monotonic > UPTIME_REUSE_MS || Math.abs(wall - lastReading.wall) > UPTIME_REUSE_MS) {
+        lastReading = { monotonic, wall };
+        const lead = os.uptime() * 1000 - monotonicMs() - offsets[0];
+        if (lead - offsets[1] > UPTIME_RESOLUTION_MS) {
+            offsets[1] = lead;
+        }
     }
     return monotonic + offsets[1];
 }

@@ -12,6 +12,8 @@ const MISTYPED_SCHEME = /^https?(:\/(?!\/)|\/\/)/i; // would be taken for a host
 const UNIT_MS = { ms: 1, s: 1000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
 /** What `openssl x509 -addtrust serverAuth` appends to a certificate. */
 const TRUSTED_FOR_SERVERS = Buffer.from("300c300a06082b06010505070301", "hex");
+/** For so long, a file can change again without getting a new time. */
+const FILE_TIME_RESOLUTION_MS = 2000;
 
 const debug = debuglog("baton");
 /** @type {import("../index").Logger} */
@@ -135,7 +137,7 @@ function readCa(path) {
 }
 
 /**
- * Reads a file now and on each call, so that it can be rotated. A pipe or a half-written file yields the last good value.
+ * Reads a file now and after each change, so that it can be rotated. A pipe or a half-written file yields the last good value.
  * @param {string | undefined} path
  * @param {(path: string) => string} read
  * @param {string} [known] the value, if it needs no file or the file has been read before
@@ -146,9 +148,15 @@ function reloading(path, read, known) {
         return () => known;
     }
     let value = known ?? read(path);
+    let versionRead = "";
     return () => {
         try {
-            value = fs.statSync(path).isFile() ? read(path) : value;
+            const file = fs.statSync(path);
+            const version = `${file.ino} ${file.ctimeMs}`;
+            if (file.isFile() && version !== versionRead) {
+                value = read(path);
+                versionRead = Date.now() - file.ctimeMs > FILE_TIME_RESOLUTION_MS ? version : "";
+            }
         } catch {
             // Keep the last good value.
         }

@@ -122,6 +122,9 @@ class Call {
         if (this.open.size === MAX_OPEN) {
             this.drop([...this.open][1]); // On a slow cluster, the oldest attempt is the first to get a response.
         }
+        if (this.started > 0) {
+            this.connections.closeIdle(); // They may be as dead as the one that has failed.
+        }
         const attempt = new AbortController();
         const waitMs = Math.floor(this.waitUntil - now());
         const request = waitMs > 0 ? { ...this.request, body: { ...this.request.body, wait_ms: waitMs } } : this.request;

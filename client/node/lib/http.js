@@ -12,6 +12,8 @@ const { TunnelAgent, through } = require("./proxy.js");
 
 const MAX_RESPONSE_BYTES = 4 << 20;
 const CONTINUE_TIMEOUT_MS = 500;
+/** The timeout closes only idle connections. It is longer than the pause between two polls of a lease. */
+const KEEP_ALIVE = { keepAlive: true, timeout: 2000 };
 const UNTRUSTED = /CERT|UNABLE_TO_VERIFY|INVALID_CA|INVALID_PURPOSE/i;
 const NOT_TLS = /wrong.version.number|packet.length.too.long/i;
 
@@ -45,22 +47,38 @@ function isOtherServer(status, contentType) {
 
 /**
  * @param {http.IncomingMessage} message
+ * @returns {Promise<string | undefined>} undefined if it is too large
+ */
+function readBody(message) {
+    return new Promise((resolve, reject) => {
+        /** @type {Buffer[]} */
+        const chunks = [];
+        let size = 0;
+        message.on("error", reject).on("end", () => resolve(Buffer.concat(chunks).toString()));
+        message.on("data", (chunk) => {
+            chunks.push(chunk);
+            if ((size += chunk.length) > MAX_RESPONSE_BYTES) {
+                resolve(undefined);
+                message.destroy();
+            }
+        });
+    });
+}
+
+/**
+ * @param {http.IncomingMessage} message
  * @param {Request} request
  * @param {number} sentAt
  * @returns {Promise<Response | Failure>}
  */
 async function readResponse(message, request, sentAt) {
-    const chunks = [];
-    let size = 0;
-    for await (const chunk of message) {
-        chunks.push(chunk);
-        if ((size += chunk.length) > MAX_RESPONSE_BYTES) {
-            return { why: "the response is too large" };
-        }
+    const text = await readBody(message);
+    if (text === undefined) {
+        return { why: "the response is too large" };
     }
     let body;
     try {
-        body = JSON.parse(Buffer.concat(chunks).toString());
+        body = JSON.parse(text);
     } catch {
         // Not from baton: handled below.
     }
@@ -131,14 +149,25 @@ function speaksTls(url, lookup, signal) {
     });
 }
 
-/** The connections of one guarded call. */
+/** Connections that calls share. Idle ones close by themselves, and don't keep the process alive. */
 class Connections {
-    #http = new http.Agent({ keepAlive: true });
-    #https = new TunnelAgent({ keepAlive: true });
+    createdAt = now();
+    #http = new http.Agent(KEEP_ALIVE);
+    /** @type {{agent: TunnelAgent, ca: string | undefined} | undefined} */
+    #https;
 
     /** @param {import("./config.js").Config} config */
     constructor(config) {
         this.config = config;
+    }
+
+    /** Parsing the CA file takes as long as a handshake, so connections share the result. A changed file gets new connections. */
+    #httpsAgent() {
+        const ca = this.config.ca();
+        if (!this.#https || this.#https.ca !== ca) {
+            this.#https = { agent: new TunnelAgent({ ...KEEP_ALIVE, secureContext: tls.createSecureContext({ ca }) }), ca };
+        }
+        return this.#https.agent;
     }
 
     /**
@@ -165,7 +194,7 @@ class Connections {
         const options = { method: request.method, headers, lookup, ...(endpoint.proxy && through(url, endpoint.proxy, headers, signal)) };
         return new Promise((resolve, reject) => {
             const outgoing = url.protocol === "https:"
-                ? https.request(url, { ...options, agent: this.#https, ca: this.config.ca() })
+                ? https.request(url, { ...options, agent: this.#httpsAgent() })
                 : http.request(url, { ...options, agent: this.#http });
             const finish = () => outgoing.writableEnded || outgoing.end(body);
             const timer = onContinue ? setTimeout(finish, CONTINUE_TIMEOUT_MS).unref() : void finish();
@@ -189,9 +218,10 @@ class Connections {
         });
     }
 
-    close() {
-        this.#http.destroy();
-        this.#https.destroy();
+    closeIdle() {
+        for (const agent of [this.#http, this.#https?.agent]) {
+            Object.values(agent?.freeSockets ?? {}).flat().forEach((socket) => socket?.destroy());
+        }
     }
 }
 

@@ -137,7 +137,7 @@ class Lease {
      */
     async release({ outcome, reason, exitCode, message, output }, timeoutMs) {
         const path = `${this.path}?token=${this.token}&outcome=${outcome}`;
-        const text = output ?? truncate(message ?? "");
+        const text = output ?? (message && truncate(message));
         const details = (reason ? `&reason=${reason}` : "") + (exitCode === undefined ? "" : `&exit_code=${exitCode}`)
             + (text ? `&message=${encodeURIComponent(text)}` : "");
         const response = await call(this.connections, { method: "DELETE", path: path + details, timeoutMs });

@@ -78,7 +78,7 @@ class TunnelAgent extends https.Agent {
         http.request({ ...address, method: "CONNECT", path: target, headers: { ...headers, host: target }, agent: false, signal, lookup: options.lookup })
             .on("connect", (response, socket) => {
                 if (response.statusCode === 200) {
-                    done(null, tls.connect({ socket, host: options.host, servername: options.servername, ca: options.ca }));
+                    done(null, tls.connect({ socket, host: options.host, servername: options.servername, secureContext: options.secureContext }));
                 } else {
                     socket.destroy();
                     done(new Error(`the proxy responded with HTTP ${response.statusCode}`));

@@ -98,12 +98,23 @@ function systemNameOf(zone) {
     }
 }
 
-function hostZone() {
+function readHostZone() {
     const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
     if (!zone || zone === "Etc/Unknown") {
         throw new InvalidError("the host's time zone has no IANA name; set timezone");
     }
     return zone === "UTC" ? zone : systemNameOf(zone);
+}
+
+/** @type {{variable: string | undefined, name: string} | undefined} */
+let knownZone;
+
+/** Intl is slow, and Node.js changes its zone only when the program sets TZ. */
+function hostZone() {
+    if (!knownZone || knownZone.variable !== process.env.TZ) {
+        knownZone = { variable: process.env.TZ, name: readHostZone() };
+    }
+    return knownZone.name;
 }
 
 /** @param {import("../index").LockOptions} options */

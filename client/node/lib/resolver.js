@@ -5,7 +5,6 @@
 // dns.lookup() cannot be cancelled, and by default a process runs only two lookups at a time. Two lookups that get no answer therefore
 // delay all others, even those of names in /etc/hosts. So the whole process shares one lookup for each name.
 
-const { execFile } = require("node:child_process");
 const dns = require("node:dns");
 const net = require("node:net");
 
@@ -27,7 +26,7 @@ const lastKnown = new Map();
  */
 function askGetent(host, onAnswer) {
     try {
-        return execFile("getent", ["ahosts", host], (error, output) => {
+        return require("node:child_process").execFile("getent", ["ahosts", host], (error, output) => {
             const firstWords = new Set(output.match(/^\S+/gm));
             const addresses = [...firstWords].map((address) => ({ address, family: net.isIP(address) })).filter(({ family }) => family !== 0);
             if (!error && addresses.length > 0) {
