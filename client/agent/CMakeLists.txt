@@ -4,6 +4,8 @@ foreach(part crontab adopt monitor config reader)
 endforeach()
 
 add_library(baton_agent STATIC
+    agenda/agenda.c
+    agenda/visits.c
     agent.c
     child.c
     condition.c

@@ -16,6 +16,7 @@
 #include <sys/types.h>
 
 #include "agent/adopt/agent_side.h"
+#include "agent/agenda/visits.h"
 #include "agent/config/config.h"
 #include "agent/job_state.h"
 #include "agent/link.h"
@@ -58,6 +59,7 @@ struct agent {
     struct job_state **job_states; /* the configured jobs in file order, then removed jobs that still have firings */
     int job_state_count;
     void *job_index; /* a tsearch tree of the job states, by schedule id */
+    struct visits visits;
     struct log log;
     struct moment now;
     struct moment began;
@@ -185,7 +187,8 @@ int survivors_count(const struct agent *agent, const char *limit);
 uint64_t survivors_prune(struct agent *agent); /* forgets the processes that have exited, or all during a stop */
 
 /* slots.c: enforces `limit`, which caps how many commands run at once on this host. */
-void slots_assign(struct agent *agent);                                     /* sets each pending firing's `slot` */
+void slots_assign(struct agent *agent);            /* sets `slot` in the firings of the visited jobs */
+bool slots_concern(const struct pending *pending); /* whether it has a `limit`, so that its job must be visited */
 bool slots_admit(const struct agent *agent, const struct pending *pending); /* whether its `limit` has a free slot */
 
 /* dispatch.c: drives each pending firing through its checks, its request and its process. */

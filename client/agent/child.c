@@ -152,6 +152,7 @@ static void close_channel(struct agent *agent, struct child *child)
 
 static void read_channel(struct agent *agent, struct pending *pending)
 {
+    visits_touch(&agent->visits, pending->job_state->index);
     while (pending->child.channel >= 0) {
         char bytes[HANDOVER_MESSAGE_BYTES];
         int output;

@@ -22,6 +22,7 @@ enum { DEFINITION_DIGITS = 4, FAILED_START_MS = 2000 };
 static void give_up(struct agent *agent, const char *why)
 {
     log_event(&agent->log, LOG_WARNING, "timetables not declared", "reason", why, NULL);
+    visits_touch_all(&agent->visits);
     for (int i = 0; i < agent->job_state_count; i++) {
         for (struct job_state_miss miss; job_state_declared(agent->job_states[i], 0, &miss);) {
             firing_log_miss(agent, agent->job_states[i], &miss);

@@ -55,6 +55,7 @@ static void handle_replies(struct agent *agent)
     for (struct link_request *request; (request = link_take(agent->link)) != NULL;) {
         struct pending *pending = request->context;
         json_t *response = request->item.reply.response;
+        visits_touch(&agent->visits, pending->job_state->index);
         if (pending->firing.state == FIRING_RETURNING) {
             pending_tell(pending, FIRING_HANDED_BACK, &agent->now);
             pending_drop_key(pending);
@@ -210,16 +211,44 @@ static uint64_t advance_job(struct agent *agent, struct job_state *job_state)
     return MIN(wake_ms, job_state_wake_ms(job_state, &agent->now));
 }
 
+/* Whether a firing of the job depends on something that does not touch the job (agenda/visits.h): on its checks, which are
+ * polled, or on the other jobs of its `limit`. */
+static bool needs_every_visit(const struct job_state *job_state)
+{
+    const struct pending *pending = job_state->pendings;
+    while (pending != NULL && pending->check == NULL && pending->preparation == NULL && !slots_concern(pending)) {
+        pending = pending->next;
+    }
+    return pending != NULL;
+}
+
+/* Advances the visited jobs, and returns the time until any job needs the loop again. */
+static uint64_t advance_jobs(struct agent *agent)
+{
+    uint64_t wake_ms = UINT64_MAX;
+    for (int i = visits_next(&agent->visits, 0); i < agent->job_state_count; i = visits_next(&agent->visits, i + 1)) {
+        struct job_state *job_state = agent->job_states[i];
+        uint64_t job_ms = advance_job(agent, job_state);
+        wake_ms = MIN(wake_ms, job_ms);
+        visits_end(&agent->visits, i, job_ms);
+        if (needs_every_visit(job_state)) {
+            visits_touch(&agent->visits, job_state->index);
+        }
+    }
+    return MIN(wake_ms, visits_wait_ms(&agent->visits));
+}
+
 void dispatch_compare_clocks(struct agent *agent)
 {
     int64_t cluster_ms = agent->booted_ms + (int64_t)agent->now.boot_ms;
     agent->early_ms = agent->booted_ms != 0 ? MAX(agent->now.wall_ms - cluster_ms, 0) : 0;
+    visits_touch_all(&agent->visits);
 }
 
 static void follow_cluster_clock(struct agent *agent)
 {
     bool has_changed = false;
-    for (int i = 0; i < agent->job_state_count; i++) {
+    for (int i = visits_next(&agent->visits, 0); i < agent->job_state_count; i = visits_next(&agent->visits, i + 1)) {
         has_changed |= job_state_follow_cluster(agent->job_states[i], agent->early_ms, &agent->now);
     }
     if (has_changed) {
@@ -230,7 +259,7 @@ static void follow_cluster_clock(struct agent *agent)
 void dispatch_plan(struct agent *agent)
 {
     follow_cluster_clock(agent);
-    for (int i = 0; i < agent->job_state_count; i++) {
+    for (int i = visits_next(&agent->visits, 0); i < agent->job_state_count; i = visits_next(&agent->visits, i + 1)) {
         struct job_state *job_state = agent->job_states[i];
         int64_t dealt_to_s = job_state->dealt_to_s;
         for (struct job_state_miss miss; job_state_advance(job_state, &agent->now, &miss);) {
@@ -290,11 +319,7 @@ uint64_t dispatch_work(struct agent *agent)
     slots_assign(agent);
     bool is_throttled = is_overloaded(agent);
     link_suspend_waiting(agent->link, is_throttled);
-    uint64_t wake_ms = UINT64_MAX;
-    for (int i = 0; i < agent->job_state_count; i++) {
-        uint64_t job_ms = advance_job(agent, agent->job_states[i]);
-        wake_ms = MIN(wake_ms, job_ms);
-    }
+    uint64_t wake_ms = advance_jobs(agent);
     uint64_t flushed_ms = flush(agent, is_throttled ? 1 : STARTS_MOST);
     if (given_up_take_change(&agent->given_up, agent->now.wall_ms)) {
         state_writer_put(&agent->given_up_writer, agent->given_up.path, agent->given_up.firings);
@@ -304,6 +329,9 @@ uint64_t dispatch_work(struct agent *agent)
 
 bool dispatch_is_idle(const struct agent *agent)
 {
+    if (!agent->detaches && agent->children != NULL) {
+        return false;
+    }
     for (int i = 0; i < agent->job_state_count; i++) {
         for (const struct pending *pending = agent->job_states[i]->pendings; pending != NULL; pending = pending->next) {
             if (!agent->detaches || pending->child.pid == 0) {

@@ -21,6 +21,7 @@ enum {
 
 struct job_state {
     char *schedule;
+    int index; /* its place in `agent->job_states`; for a removed job, any place behind the configured ones */
     const struct config_job *job; /* borrowed; NULL if the job was removed, and only its firings remain */
     const char *holder;           /* borrowed; this host's name, which seeds the random delay of its requests */
     /* The older configuration that owns `job` while the job *retires*, otherwise NULL. An edit gives a crontab line a

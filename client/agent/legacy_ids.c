@@ -45,9 +45,10 @@ struct config *legacy_ids_restore(struct agent *agent, struct config *config)
 
 /* Cancels the held firings of a job whose id is about to change. Returns the planned time of the newest cancelled
  * firing, or 0 if none came due after the agent's start. */
-static int64_t cancel_held(const struct agent *agent, struct job_state *job_state)
+static int64_t cancel_held(struct agent *agent, struct job_state *job_state)
 {
     int64_t planned_s = 0;
+    visits_touch(&agent->visits, job_state->index);
     for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
         if (pending->is_catch_up) {
             planned_s = pending->firing.planned_ms > agent->began.wall_ms ? pending->planned_at_s : planned_s;

@@ -33,6 +33,7 @@ static void read_time(struct agent *agent)
     struct moment now = clock_now();
     int64_t set_ms = now.wall_ms - agent->now.wall_ms - (int64_t)(now.boot_ms - agent->now.boot_ms);
     agent->now = now;
+    visits_begin(&agent->visits, &now);
     if (set_ms > -STEP_LEAST_MS && set_ms < STEP_LEAST_MS) {
         return;
     }
@@ -92,6 +93,9 @@ static void collect_tasks(struct agent *agent)
 static int work(struct agent *agent)
 {
     uint64_t watch_ms = watch_work(agent);
+    if (task_result(agent->host_files.task) != NULL) { /* it may bring new rules for a time zone */
+        visits_touch_all(&agent->visits);
+    }
     uint64_t files_ms = host_files_work(&agent->host_files, agent->tasks, agent->config, &agent->now);
     agent_end_retirements(agent);
     uint64_t survivors_ms = survivors_prune(agent);

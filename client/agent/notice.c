@@ -38,6 +38,7 @@ static void handle_unavailable(struct agent *agent, const struct sync_notice *no
         for (struct pending *pending = agent->job_states[i]->pendings; pending != NULL; pending = pending->next) {
             if (pending->is_catch_up) {
                 firing_record_refusal(agent, pending, &outage);
+                visits_touch(&agent->visits, pending->job_state->index);
             }
         }
     }
@@ -98,6 +99,9 @@ static void handle_closed(struct agent *agent, struct job_state *job_state, cons
 static void handle_notice(struct agent *agent, const struct sync_notice *notice)
 {
     struct job_state *job_state = agent_find_job_state(agent, notice->schedule);
+    if (job_state != NULL) {
+        visits_touch(&agent->visits, job_state->index);
+    }
     if (notice->kind == SYNC_WARNING || notice->kind == SYNC_INFO) {
         log_event(&agent->log, notice->kind == SYNC_INFO ? LOG_INFO : LOG_WARNING, notice->message, "schedule",
                   result_nonempty(notice->schedule), "reason", result_nonempty(notice->text), NULL);

@@ -29,7 +29,7 @@ enum {
 struct obstacles {
     json_t *found;    /* the obstacles that the last check found */
     json_t *failed;   /* the jobs whose last start on this host failed */
-    json_t *warnings; /* from the last check: an array of messages for each schedule id */
+    json_t *warnings; /* from the last check: an array of messages for each schedule id that has any */
     uint64_t due_ms;
     struct task *task; /* the running check, whose data is a `struct inspection`; or NULL */
 };
@@ -96,7 +96,11 @@ static void check_jobs(void *data)
                    !check_files(job, user, &file.variables, why)) {
             (void)json_object_set_new(inspection->found, job->schedule, message_of(why));
         } else if (job->problem == NULL) {
-            (void)json_object_set_new(inspection->warnings, job->schedule, commands_find_warnings(config, job, user));
+            json_t *warnings = commands_find_warnings(config, job, user);
+            if (json_array_size(warnings) > 0) {
+                (void)json_object_set(inspection->warnings, job->schedule, warnings);
+            }
+            json_decref(warnings);
         }
     }
     user_close(user);
@@ -164,12 +168,12 @@ static void list_append(const struct agent *agent, bool wants_errors, json_t *li
 {
     for (int i = 0; i < agent->config->job_count && json_array_size(list) < REPORTED_MAX; i++) {
         const struct config_job *job = &agent->config->jobs[i];
-        const json_t *found = json_object_get(agent->obstacles->found, job->schedule);
-        const char *message =
-            json_string_value(found != NULL ? found : json_object_get(agent->obstacles->failed, job->schedule));
-        message = job->problem != NULL ? job->problem : message;
-        if ((job->problem != NULL) == wants_errors) {
-            list_add(agent, i, message, list);
+        if (wants_errors) {
+            list_add(agent, i, job->problem, list);
+        } else if (job->problem == NULL) {
+            const json_t *found = json_object_get(agent->obstacles->found, job->schedule);
+            found = found != NULL ? found : json_object_get(agent->obstacles->failed, job->schedule);
+            list_add(agent, i, json_string_value(found), list);
         }
     }
 }
@@ -177,7 +181,8 @@ static void list_append(const struct agent *agent, bool wants_errors, json_t *li
 static json_t *warnings_list(const struct agent *agent)
 {
     json_t *list = json_array();
-    for (int i = 0; i < agent->config->job_count; i++) {
+    size_t most = json_object_size(agent->obstacles->warnings) > 0 ? REPORTED_MAX : 0;
+    for (int i = 0; i < agent->config->job_count && json_array_size(list) < most; i++) {
         const json_t *warnings = json_object_get(agent->obstacles->warnings, agent->config->jobs[i].schedule);
         for (size_t k = 0; k < json_array_size(warnings); k++) {
             list_add(agent, i, json_string_value(json_array_get(warnings, k)), list);
@@ -226,6 +231,7 @@ static void apply_result(struct agent *agent, const struct inspection *inspectio
             (void)json_object_del(obstacles->failed, schedule);
         }
     }
+    visits_touch_all(&agent->visits);
     json_decref(obstacles->found);
     obstacles->found = json_incref(inspection->found);
     json_decref(obstacles->warnings);

@@ -28,6 +28,7 @@ void agent_free_job_states(struct agent *agent)
         job_state_free(agent, agent->job_states[i]);
     }
     free((void *)agent->job_states);
+    visits_close(&agent->visits);
 }
 
 /* Creates a state without a job, and adds it to `agent->job_index`. Returns NULL without memory. */
@@ -57,6 +58,7 @@ struct job_state *agent_get_job_state(struct agent *agent, const char *schedule)
     agent->job_states = job_states;
     job_state = job_state_new(agent, schedule);
     if (job_state != NULL) {
+        job_state->index = agent->job_state_count;
         job_states[agent->job_state_count++] = job_state;
     }
     return job_state;
@@ -339,8 +341,11 @@ static void keep_unloaded_jobs(struct agent *agent, const struct config *config)
 
 bool agent_take_config(struct agent *agent, struct config *config)
 {
-    struct job_state **job_states = job_states_gather(agent, config);
+    struct visits visits;
+    struct job_state **job_states =
+        visits_open(&visits, config->job_count, &agent->now) ? job_states_gather(agent, config) : NULL;
     if (job_states == NULL) {
+        visits_close(&visits);
         return false;
     }
     bool may_have_edits = give_jobs(agent, job_states, config);
@@ -353,12 +358,17 @@ bool agent_take_config(struct agent *agent, struct config *config)
             job_states[count++] = job_state;
         }
     }
+    for (int i = 0; i < count; i++) {
+        job_states[i]->index = i;
+    }
     free((void *)agent->job_states);
     agent->job_states = job_states;
     agent->job_state_count = count;
-    agent_forget_job_states(agent);
+    visits_close(&agent->visits);
+    agent->visits = visits;
     config_close(agent->config);
     agent->config = config;
+    agent_forget_job_states(agent);
     stamp_new_files(&agent->watch, &config->files);
     agent->loaded_s = agent->now.wall_ms / 1000;
     agent->log.level = config->log_level;
@@ -386,8 +396,8 @@ bool agent_take_config(struct agent *agent, struct config *config)
 
 void agent_forget_job_states(struct agent *agent)
 {
-    int kept = 0;
-    for (int i = 0; i < agent->job_state_count; i++) {
+    int kept = agent->config->job_count;
+    for (int i = kept; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];
         if (job_state->job == NULL && job_state->pendings == NULL) {
             if (job_state->outlives_timetable) {

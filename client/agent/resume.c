@@ -45,6 +45,7 @@ static void start(struct agent *agent, const struct record_lock *lock, json_t *t
     if (pending == NULL) {
         return;
     }
+    visits_touch(&agent->visits, job_state->index);
     pending->config = config_retain(agent_config_of(agent, job_state));
     pending->job = job_state->job != NULL ? job_state->job : &removed;
     log_event(&agent->log, LOG_INFO, "turn resumed", "schedule", lock->schedule, "occurrence", pending->firing.name,

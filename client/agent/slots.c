@@ -17,6 +17,11 @@ static const struct config_limit *limit_of(const struct pending *pending)
     return job != NULL ? job->limit : NULL;
 }
 
+bool slots_concern(const struct pending *pending)
+{
+    return limit_of(pending) != NULL;
+}
+
 static bool is_same_limit(const struct config_limit *limit, const struct config_limit *other)
 {
     return other != NULL && strcmp(limit->name, other->name) == 0;
@@ -79,9 +84,9 @@ static void assign(const struct agent *agent, struct pending *const *claims, siz
 static size_t list_claims(const struct agent *agent, struct pending **claims)
 {
     size_t count = 0;
-    for (int i = 0; i < agent->job_state_count; i++) {
+    for (int i = visits_next(&agent->visits, 0); i < agent->job_state_count; i = visits_next(&agent->visits, i + 1)) {
         for (struct pending *pending = agent->job_states[i]->pendings; pending != NULL; pending = pending->next) {
-            bool is_limited = limit_of(pending) != NULL;
+            bool is_limited = slots_concern(pending);
             pending->slot = is_limited ? SLOT_RESERVED : SLOT_FREE;
             if (is_limited && claims != NULL) {
                 claims[count] = pending;

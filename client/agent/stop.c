@@ -50,6 +50,7 @@ void stop_begin(struct agent *agent, int signal_number)
     agent->stop_signal = agent->stops ? SIGINT : signal_number;
     agent->stops = true;
     agent->stop_ms = agent->now.boot_ms;
+    visits_touch_all(&agent->visits);
 }
 
 /* Returns when the firing's command is to be stopped, on CLOCK_BOOTTIME. The current configuration's `drain` applies,

@@ -76,6 +76,7 @@ void declarations_open(struct sync *sync)
 {
     struct declarations *declarations = &sync->declarations;
     declarations->save_due_ms = SYNC_NEVER;
+    declarations->indexes = json_object();
     declarations->resumed = json_object();
     declarations->incomplete = json_object();
     declarations->legacy = json_object();
@@ -178,6 +179,37 @@ static void list_fill(struct sync *sync, json_t *timetables)
     qsort(sync->declarations.list, sync->declarations.count, sizeof *sync->declarations.list, compare_urgency);
 }
 
+/* Makes each declaration of the filled list due. Without memory, it empties the list. */
+static void list_schedule(struct declarations *declarations)
+{
+    if (!agenda_open(&declarations->due, declarations->count, 0) ||
+        !agenda_open(&declarations->rereads_due, declarations->count, SYNC_NEVER)) {
+        agenda_close(&declarations->due);
+        declarations->count = 0;
+    }
+    for (size_t i = 0; i < declarations->count; i++) {
+        const char *schedule = declarations->list[i].schedule;
+        (void)json_object_set_new(declarations->indexes, schedule, json_integer((json_int_t)i));
+        if (json_object_get(declarations->incomplete, schedule) != NULL) {
+            agenda_set(&declarations->rereads_due, i, 0);
+        }
+    }
+}
+
+static void list_clear(struct declarations *declarations)
+{
+    free(declarations->list);
+    declarations->count = 0;
+    (void)json_object_clear(declarations->indexes);
+    agenda_close(&declarations->due);
+    agenda_close(&declarations->rereads_due);
+}
+
+static size_t index_of(const struct sync *sync, const struct declaration *declaration)
+{
+    return (size_t)(declaration - sync->declarations.list);
+}
+
 void declarations_replace(struct sync *sync, const char *holder, json_t *timetables)
 {
     struct declarations *declarations = &sync->declarations;
@@ -197,13 +229,13 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
             (void)json_object_del(declarations->incomplete, json_string_value(json_array_get(pair, 1)));
         }
     }
-    free(declarations->list);
+    list_clear(declarations);
     declarations->list = calloc(json_object_size(timetables) + 1, sizeof *declarations->list);
-    declarations->count = 0;
     (void)json_object_clear(declarations->legacy);
     declarations->needs_lookup = true;
     if (declarations->list != NULL) {
         list_fill(sync, timetables);
+        list_schedule(declarations);
     }
     declarations->backoff_until_ms = 0;
     declarations->failures = 0;
@@ -212,36 +244,37 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
 
 void declarations_reconcile(struct sync *sync, const json_t *schedules)
 {
+    struct declarations *declarations = &sync->declarations;
     const char *holder = baton_holder(sync->client);
+    size_t withdrawal_count = json_array_size(declarations->withdrawals);
     for (size_t i = 0; i < json_array_size(schedules); i++) {
         const char *schedule = json_string_value(json_array_get(schedules, i));
-        if (json_object_get(sync->timetables, schedule) == NULL) {
-            (void)json_array_append_new(sync->declarations.withdrawals, json_pack("[ss]", holder, schedule));
-        }
-        for (size_t k = 0; k < sync->declarations.count; k++) {
-            struct declaration *declaration = &sync->declarations.list[k];
-            if (strcmp(declaration->schedule, schedule) == 0) {
-                declaration->due_ms = 0;
-                declaration->is_answered = declaration->is_answered && !declaration->has_legacy_id;
-                sync->declarations.needs_lookup |= declaration->has_legacy_id;
-            }
+        const json_t *index = json_object_get(declarations->indexes, schedule);
+        if (index != NULL) {
+            struct declaration *declaration = &declarations->list[json_integer_value(index)];
+            agenda_set(&declarations->due, index_of(sync, declaration), 0);
+            declaration->is_answered = declaration->is_answered && !declaration->has_legacy_id;
+            declarations->needs_lookup |= declaration->has_legacy_id;
+        } else if (json_object_get(sync->timetables, schedule) == NULL) {
+            (void)json_array_append_new(declarations->withdrawals, json_pack("[ss]", holder, schedule));
         }
     }
-    state_save(sync, holder, sync->timetables);
+    if (json_array_size(declarations->withdrawals) > withdrawal_count) {
+        state_save(sync, holder, sync->timetables);
+    }
 }
 
 void declarations_confirm(struct sync *sync)
 {
     sync->declarations.needs_lookup = true;
-    for (size_t i = 0; i < sync->declarations.count; i++) {
-        sync->declarations.list[i].due_ms = 0;
-    }
+    agenda_set_all(&sync->declarations.due, 0);
 }
 
 void declarations_resume(struct sync *sync)
 {
     (void)json_object_clear(sync->declarations.resumed);
     (void)json_object_clear(sync->declarations.incomplete);
+    agenda_set_all(&sync->declarations.rereads_due, SYNC_NEVER);
     declarations_confirm(sync);
 }
 
@@ -255,7 +288,8 @@ void declarations_repeat(struct sync *sync)
 
 void declarations_close(struct sync *sync)
 {
-    free(sync->declarations.list);
+    list_clear(&sync->declarations);
+    json_decref(sync->declarations.indexes);
     json_decref(sync->declarations.resumed);
     json_decref(sync->declarations.incomplete);
     json_decref(sync->declarations.legacy);
@@ -352,8 +386,9 @@ static int64_t wall_now_s(const struct sync *sync)
  *
  * A new leader responds before it has opened the firings that came due during the outage. If the cursor shows such a
  * firing, the schedule is noted in `incomplete`, for reread_next. */
-static bool read_history(struct sync *sync, const char *schedule)
+static bool read_history(struct sync *sync, const struct declaration *declaration)
 {
+    const char *schedule = declaration->schedule;
     struct baton_result result;
     int64_t now_s = wall_now_s(sync);
     int64_t cursor_s;
@@ -363,6 +398,7 @@ static bool read_history(struct sync *sync, const char *schedule)
     (void)json_object_set_new(sync->declarations.resumed, schedule, json_true());
     if (cursor_s <= now_s) {
         (void)json_object_set_new(sync->declarations.incomplete, schedule, json_integer(now_s));
+        agenda_set(&sync->declarations.rereads_due, index_of(sync, declaration), 0);
     }
     return true;
 }
@@ -372,25 +408,20 @@ static bool read_history(struct sync *sync, const char *schedule)
 static uint64_t reread_next(struct sync *sync)
 {
     struct declarations *declarations = &sync->declarations;
-    uint64_t due_ms = SYNC_NEVER;
-    for (size_t i = 0; i < declarations->count && json_object_size(declarations->incomplete) > 0; i++) {
-        struct declaration *declaration = &declarations->list[i];
-        const json_t *until_s = json_object_get(declarations->incomplete, declaration->schedule);
-        if (until_s == NULL) {
-            continue;
-        }
-        if (clock_boot_ms() < declaration->reread_ms) {
-            due_ms = MIN(due_ms, declaration->reread_ms);
-            continue;
-        }
-        if (history_reread(sync, declaration->schedule, json_integer_value(until_s))) {
-            (void)json_object_del(declarations->incomplete, declaration->schedule);
-        }
-        declaration->reread_ms = clock_boot_ms() + ((uint64_t)RETRY_FIRST_MS << declaration->rereads);
-        declaration->rereads += declaration->rereads < REREAD_DOUBLINGS;
-        return 0;
+    size_t index = agenda_next(&declarations->rereads_due, 0, clock_boot_ms());
+    if (index == declarations->count) {
+        return agenda_earliest_ms(&declarations->rereads_due);
     }
-    return due_ms;
+    struct declaration *declaration = &declarations->list[index];
+    const json_t *until_s = json_object_get(declarations->incomplete, declaration->schedule);
+    bool is_complete = history_reread(sync, declaration->schedule, json_integer_value(until_s));
+    if (is_complete) {
+        (void)json_object_del(declarations->incomplete, declaration->schedule);
+    }
+    agenda_set(&declarations->rereads_due, index,
+               is_complete ? SYNC_NEVER : clock_boot_ms() + ((uint64_t)RETRY_FIRST_MS << declaration->rereads));
+    declaration->rereads += declaration->rereads < REREAD_DOUBLINGS;
+    return 0;
 }
 
 static void take_timetable(struct sync *sync, struct declaration *declaration, const json_t *timetable)
@@ -405,7 +436,7 @@ static void take_timetable(struct sync *sync, struct declaration *declaration, c
     }
     uint64_t age_ms;
     answer(sync, declaration, result_number(timetable, "changed_age_ms", &age_ms) ? (int64_t)age_ms : -1, problem);
-    declaration->due_ms = SYNC_NEVER;
+    agenda_set(&sync->declarations.due, index_of(sync, declaration), SYNC_NEVER);
 }
 
 /* Declares one timetable, and returns whether the service accepted it. Decrefs the old `*timetable`, and stores the
@@ -448,13 +479,13 @@ static void report_rejection(struct sync *sync, struct declaration *declaration,
                        : "the declaration was rejected",
                    result->text);
     answer(sync, declaration, -1, problem);
-    declaration->due_ms = clock_boot_ms() + REFUSED_MS;
+    agenda_set(&sync->declarations.due, index_of(sync, declaration), clock_boot_ms() + REFUSED_MS);
 }
 
 static void declare(struct sync *sync, struct declaration *declaration)
 {
     if (json_object_get(sync->declarations.resumed, declaration->schedule) == NULL &&
-        !read_history(sync, declaration->schedule)) {
+        !read_history(sync, declaration)) {
         return;
     }
     struct baton_result result;
@@ -556,13 +587,12 @@ uint64_t declarations_work(struct sync *sync)
     if (declarations->needs_lookup && !look_up_legacy_ids(sync)) {
         return 0;
     }
-    for (size_t i = 0; i < declarations->count; i++) {
-        if (declarations->list[i].due_ms <= now_ms) {
-            declare(sync, &declarations->list[i]);
-            return 0;
-        }
-        due_ms = declarations->list[i].due_ms < due_ms ? declarations->list[i].due_ms : due_ms;
+    size_t index = agenda_next(&declarations->due, 0, now_ms);
+    if (index < declarations->count) {
+        declare(sync, &declarations->list[index]);
+        return 0;
     }
+    due_ms = MIN(due_ms, agenda_earliest_ms(&declarations->due));
     /* Withdrawals follow the declarations. If the holder's name has changed, withdrawing under the old name before
      * declaring under the new one could delete the timetable. */
     if (json_array_size(declarations->withdrawals) > 0) {

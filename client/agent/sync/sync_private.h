@@ -7,13 +7,14 @@
 
 #include <pthread.h>
 
+#include "agent/agenda/agenda.h"
 #include "agent/sync/heartbeat.h"
 #include "agent/sync/sync.h"
 #include "base/clock.h"
 #include "lib/event_stream.h"
 #include "lib/exchange.h"
 
-#define SYNC_NEVER UINT64_MAX
+#define SYNC_NEVER AGENDA_NEVER
 
 /* One job's timetable, and the progress of declaring it. All times in this header are milliseconds on
  * CLOCK_BOOTTIME. */
@@ -25,8 +26,6 @@ struct declaration {
     bool is_changed; /* the timetable is new, or differs from that of the previous configuration */
     int64_t late_firing_s;
     size_t position;
-    uint64_t due_ms;
-    uint64_t reread_ms; /* when to read the ledger again, if the schedule is in `incomplete` */
     unsigned rereads;
     bool is_answered; /* SYNC_DECLARED has been sent to the loop */
     bool is_accepted; /* the service has accepted it, so repetitions are sent with "replace": false */
@@ -35,6 +34,9 @@ struct declaration {
 struct declarations {
     struct declaration *list;
     size_t count;
+    json_t *indexes;           /* maps each schedule to its index in `list` */
+    struct agenda due;         /* when to send each declaration */
+    struct agenda rereads_due; /* when to read each ledger again; never unless the schedule is in `incomplete` */
     json_t *resumed;           /* the set of schedules whose ledger was read */
     json_t *incomplete;        /* those whose ledger lacked due firings; maps each to the time of that read, in s */
     json_t *withdrawals;       /* timetables to withdraw: an array of [holder, schedule] */

@@ -16,7 +16,9 @@ struct write {
 static void write_run(void *data)
 {
     struct write *write = data;
-    if (!state_file_write(write->path, write->content)) {
+    if (write->content == NULL) {
+        write->error = ENOMEM;
+    } else if (!state_file_write(write->path, write->content)) {
         write->error = errno != 0 ? errno : EIO;
     }
 }
@@ -31,8 +33,8 @@ static void write_free(void *data)
 void state_writer_put(struct state_writer *writer, const char *path, const json_t *content)
 {
     if (path[0] != 0) {
-        json_decref(writer->unwritten);
-        writer->unwritten = json_deep_copy(content);
+        writer->content = content;
+        writer->is_stale = true;
         writer->path = path;
         writer->due_ms = 0;
     }
@@ -42,10 +44,11 @@ static void begin_write(struct state_writer *writer, struct tasks *tasks, uint64
 {
     struct write *write = calloc(1, sizeof *write + strlen(writer->path) + 1);
     if (write != NULL) {
-        write->content = json_incref(writer->unwritten);
+        write->content = json_deep_copy(writer->content);
         memcpy(write->path, writer->path, strlen(writer->path) + 1);
     }
     writer->task = task_start(tasks, (struct task_work){writer->path, write_run, write_free, write});
+    writer->is_stale = writer->task == NULL;
     writer->due_ms = now_ms + STATE_FILE_RETRY_MS;
 }
 
@@ -56,10 +59,7 @@ static void end_write(struct state_writer *writer, const struct write *write, st
                   NULL);
     }
     writer->has_failed = write->error != 0;
-    if (write->error == 0 && write->content == writer->unwritten) {
-        json_decref(writer->unwritten);
-        writer->unwritten = NULL;
-    }
+    writer->is_stale = writer->is_stale || writer->has_failed;
     task_close(&writer->task);
 }
 
@@ -69,7 +69,7 @@ uint64_t state_writer_work(struct state_writer *writer, struct tasks *tasks, str
     if (write != NULL) {
         end_write(writer, write, log);
     }
-    if (writer->unwritten == NULL || writer->task != NULL) {
+    if (!writer->is_stale || writer->task != NULL) {
         return UINT64_MAX;
     }
     uint64_t now_ms = clock_boot_ms();
@@ -84,6 +84,5 @@ void state_writer_close(struct state_writer *writer, struct tasks *tasks, struct
     writer->due_ms = 0;
     (void)state_writer_work(writer, tasks, log);
     task_close(&writer->task);
-    json_decref(writer->unwritten);
-    writer->unwritten = NULL;
+    writer->is_stale = false;
 }

@@ -11,14 +11,16 @@
 
 /* A zeroed struct is a valid writer with nothing to write. */
 struct state_writer {
-    const char *path;  /* borrowed */
-    json_t *unwritten; /* the content to write; NULL: the file is up to date */
+    const char *path; /* borrowed, like `content` */
+    const json_t *content;
+    bool is_stale; /* the file may differ from `content`, even after the write that is under way */
     struct task *task;
     uint64_t due_ms; /* when the next write may start, on CLOCK_BOOTTIME */
     bool has_failed; /* the last write has failed */
 };
 
-/* Queues a copy of `content` to be written to `path`. Does nothing if `path` is "". */
+/* Notes that `content` must be written to `path`. It is copied only when the write starts, so it must last until
+ * state_writer_close. Does nothing if `path` is "". */
 void state_writer_put(struct state_writer *writer, const char *path, const json_t *content);
 
 /* Collects the result of a finished write, and starts the next write if one is due. Of consecutive failures, only the

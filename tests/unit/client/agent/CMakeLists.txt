@@ -1,3 +1,4 @@
+baton_test(test_agent_agenda SOURCES test_agenda.c LINK baton_agent PkgConfig::CMOCKA)
 baton_test(test_agent_job_state SOURCES test_job_state.c LINK baton_agent PkgConfig::CMOCKA)
 baton_test(test_agent_pace SOURCES test_pace.c LINK baton_agent PkgConfig::CMOCKA)
 baton_test(test_agent_process SOURCES test_process.c LINK baton_agent PkgConfig::CMOCKA)
