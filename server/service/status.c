@@ -26,6 +26,10 @@
 /* The state of the response that is being built, for the first request in the queue. */
 struct job_page {
     struct status_scan scan;
+    /* Each page has the counts of all jobs. If `counts_apart` is set, `counter` finds them in memory order, which is
+     * much faster, and `scan` visits only the page's own jobs. */
+    struct status_scan counter;
+    bool counts_apart;
     struct job_summary summary;
     /* The job that the scan has found, and that `summary` describes. */
     struct status_match match;
@@ -245,6 +249,12 @@ static void page_begin(struct job_page *page, const struct request *request, int
                                         .problem_wall_ms = parsed->filter.has_changed_since ? since_ms : 0,
                                         .wants_problems = true,
                                         .wants_notes = is_first}};
+    page->counts_apart = !is_first && parsed->list.prefix.len == 0 && !parsed->filter.only_timetabled &&
+                         permit_covers_all(page->scan.permit);
+    if (page->counts_apart) {
+        page->counter.search = parsed->filter.search;
+        name_copy_set(&page->scan.last, parsed->list.after_id);
+    }
     page->search = (struct problem_search){.service = request->service,
                                            .list = &page->problems,
                                            .permit = page->scan.permit,
@@ -310,11 +320,32 @@ static bool page_admit_match(struct job_page *page)
     return match->is_selected || match->has_problem || match->may_have_notes;
 }
 
+static void page_end(struct job_page *page, const struct request *request, const struct lock_table *table)
+{
+    const struct api_jobs_summary summary = {.counts = page->counts_apart ? page->counter.counts : page->scan.counts,
+                                             .next = page->has_more ? name_copy_get(&page->last) : slice_of(NULL),
+                                             .wall_ms = page->wall_ms,
+                                             .is_restored = status_is_restored(table),
+                                             .is_first = request->parsed.list.after_id.len == 0,
+                                             .jobs_quiet_wall_ms = page->scan.quiet_since_wall_ms,
+                                             .hosts_quiet_wall_ms = page->search.quiet_since_wall_ms,
+                                             .problems = &page->problems};
+    if (summary.is_first) {
+        problem_search_removals(&page->search, table);
+    }
+    api_render_jobs_end(&summary, &page->answer);
+    problem_list_close(&page->problems);
+}
+
 static bool page_step(struct job_page *page, const struct request *request, struct lock_table *table,
                       struct status_time now)
 {
     if (!page->search.is_done) {
         problem_search_step(&page->search, table);
+        return false;
+    }
+    if (page->counts_apart && !page->counter.is_done) {
+        (void)status_count_step(table, &page->counter, now, &page->match); /* its filter asks for no job */
         return false;
     }
     if (!page->is_summarizing && status_scan_step(table, &page->scan, now, &page->match) && page_admit_match(page)) {
@@ -325,22 +356,12 @@ static bool page_step(struct job_page *page, const struct request *request, stru
         page->is_summarizing = false;
         page_add(page, request, now);
     }
-    if (page->scan.is_done) {
-        const struct api_jobs_summary summary = {.counts = page->scan.counts,
-                                                 .next = page->has_more ? name_copy_get(&page->last) : slice_of(NULL),
-                                                 .wall_ms = page->wall_ms,
-                                                 .is_restored = status_is_restored(table),
-                                                 .is_first = request->parsed.list.after_id.len == 0,
-                                                 .jobs_quiet_wall_ms = page->scan.quiet_since_wall_ms,
-                                                 .hosts_quiet_wall_ms = page->search.quiet_since_wall_ms,
-                                                 .problems = &page->problems};
-        if (summary.is_first) {
-            problem_search_removals(&page->search, table);
-        }
-        api_render_jobs_end(&summary, &page->answer);
-        problem_list_close(&page->problems);
+    bool is_full = page->has_more && !page->scan.filter.wants_problems && !page->is_summarizing;
+    bool is_done = page->scan.is_done || (page->counts_apart && is_full);
+    if (is_done) {
+        page_end(page, request, table);
     }
-    return page->scan.is_done;
+    return is_done;
 }
 
 /* ---- the queue ---- */

@@ -167,6 +167,8 @@ def test_a_rolling_job_is_one_job_with_rounds() -> None:
         for query, ids in (("limit=1", ["db"]), ("limit=1&after=db", ["db.dump"]), ("search=LOG", ["web.logs"]), ("prefix=db.", ["db.dump"]),
                            ("changed_since=2020-01-01T00:00:00Z", ["db"]), ("timetabled=true&limit=2", ["db", "db.dump"])):  # fmt: skip
             equal(ids_of(done(node.request("GET", f"/status?{query}"))), ids, query)
+        later = done(node.request("GET", "/status?limit=1&after=db"))
+        equal((later["counts"], later["next"]), (page["counts"], "db.dump"), "a later page counts all jobs")
         shown, text = page["jobs"][0], "1 of 4; h2 failed: exit code 3; h3 waiting: halted; h4 skipped"
         equal(shown["cause"]["text"], "The job is halted because a run failed on h2 with exit code 3.", "cause")
         equal(shown["halt"], {"host": "h2", "job": "db", "group": "ring", "reason": "exit_code", "since": shown["since"]}, "halt")

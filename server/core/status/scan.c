@@ -188,7 +188,8 @@ static bool scan_count(struct lock_table *table, struct status_scan *scan, uint3
     scan_note_problem(scan, entry->problem_s);
     bool is_selected = (filter->states & JOB_STATE_BIT(state)) != 0 && (!filter->only_declared || entry->is_declared) &&
                        (filter->problem_wall_ms == 0 || problem_is_later(table, slot, now, filter->problem_wall_ms));
-    if (!is_selected && !entry->may_have_notes && !state_is_problem(state)) {
+    if (!is_selected && !(filter->wants_notes && entry->may_have_notes) &&
+        !(filter->wants_problems && state_is_problem(state))) {
         return false;
     }
     *match = (struct status_match){.id = schedule_id(schedule),
