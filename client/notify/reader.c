@@ -53,6 +53,17 @@ static bool reader_is_recorded(const struct reader *reader, const struct collect
     return collection != &jobs || record_find_job(reader->record, result_string(item, collection->name)) != NULL;
 }
 
+/* Removes the fields that the notifier doesn't use from the problems of a page, since those of all pages are kept. */
+static void problems_trim(const json_t *problems)
+{
+    static const char *const unused[] = {"hosts", "actions", "alternative_action"};
+    for (size_t i = 0; i < json_array_size(problems); i++) {
+        for (size_t field = 0; field < sizeof unused / sizeof *unused; field++) {
+            (void)json_object_del(json_array_get(problems, i), unused[field]);
+        }
+    }
+}
+
 enum selection { SELECT_BROKEN, SELECT_CHANGED, SELECT_RECORDED };
 
 static void reader_add_page(struct reader *reader, const struct collection *collection, const json_t *page,
@@ -61,6 +72,7 @@ static void reader_add_page(struct reader *reader, const struct collection *coll
     const json_t *items = json_object_get(page, collection->field);
     reader->rows += json_array_size(items);
     if (collection == &jobs && selection != SELECT_RECORDED) {
+        problems_trim(json_object_get(page, "problems"));
         bulk_add_page(reader->bulk, page, selection == SELECT_BROKEN ? reader->problems : NULL);
         reader->is_truncated |= selection == SELECT_BROKEN && json_is_true(json_object_get(page, "truncated"));
         return;
@@ -72,24 +84,29 @@ static void reader_add_page(struct reader *reader, const struct collection *coll
     }
 }
 
-/* Reads all pages of a list into the observation. Returns the first page, or NULL if any request failed. Frees
- * `query`. */
+/* Reads all pages of a list into the observation. Returns the first page without its items and problems, or NULL if
+ * any request failed. Frees `query`. Only one page at a time is in memory. */
 static json_t *reader_list(struct reader *reader, const struct collection *collection, char *query,
                            enum selection selection)
 {
     query = request_query(query, "prefix", reader->prefix);
-    json_t *first = reader_get(reader, allocated(strdup(query)));
-    for (json_t *page = json_incref(first); page != NULL;) {
-        reader_add_page(reader, collection, page, selection);
-        const char *after = json_string_value(json_object_get(page, "next"));
-        json_t *next =
-            after != NULL ? reader_get(reader, request_query(allocated(strdup(query)), "after", after)) : NULL;
-        if (after != NULL && next == NULL) {
+    json_t *first = NULL;
+    for (char *path = allocated(strdup(query)); path != NULL;) {
+        json_t *page = reader_get(reader, path);
+        if (page == NULL) {
             json_decref(first);
             first = NULL;
+            break;
+        }
+        reader_add_page(reader, collection, page, selection);
+        const char *after = json_string_value(json_object_get(page, "next"));
+        path = after != NULL ? request_query(allocated(strdup(query)), "after", after) : NULL;
+        if (first == NULL) {
+            (void)json_object_del(page, collection->field);
+            (void)json_object_del(page, "problems");
+            first = json_incref(page);
         }
         json_decref(page);
-        page = next;
     }
     free(query);
     return first;
