@@ -16,6 +16,7 @@ add_library(baton_common STATIC
     format/output.c
     format/phrase.c
     format/show.c
+    format/spool.c
     format/table.c
     log/log.c
     log/log_line.c

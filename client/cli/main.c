@@ -1,6 +1,7 @@
 /* The `baton` program: looks up the subcommand and runs it. */
 #include <errno.h>
 #include <fcntl.h>
+#include <malloc.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -79,6 +80,9 @@ static void open_standard_files(void)
 
 int main(int argc, char **argv)
 {
+    /* Disable glibc's fast bins. A parsed page of a list consists of thousands of small blocks, and merging them later
+     * would take a quarter of the time of a long list. */
+    (void)mallopt(M_MXFAST, 0);
     open_standard_files();
     environment_trim();
     client_file_anchor_variable();

@@ -1,10 +1,12 @@
 """`baton status`, `next`, `hosts` and `drain` against real nodes."""
 
 import json
+import re
 import time
 
 import ledger
-from harness import Node, check, equal, leader_and_follower, unique
+from crowd import Crowd
+from harness import Cluster, Node, check, equal, leader_and_follower, unique
 from program import OK, REFUSED, USAGE, Client, columns_of, without_colour
 
 
@@ -52,6 +54,34 @@ def test_status_names_problems_with_their_output() -> None:
     equal((code, [text for title, text in columns_of(out) if title == "output"]), (REFUSED, ["connecting", "\\x1b[2Jdisk full"]), "one job")
     client.done("status", prefix + "paused")
     check(f"did you mean {prefix}backup" in client.refused("status", prefix + "bakcup"), "a typing error")
+
+
+def test_the_views_have_each_job_of_several_pages_once() -> None:
+    def log_entries() -> int:
+        return int(re.findall(r"\nbaton_raft_commit_index (\d+)", node.request("GET", "/metrics").body.decode())[0])
+
+    ids = [f"job-{number:04}" for number in range(1100)]
+    with Cluster(1).start() as cluster:
+        node = cluster.leader()
+        client = Client(node)
+        for batch in (ids[:1000], ids[1000:]):
+            locks = [{"schedule_id": job, "holder": "db-1", "idempotency_key": "k", "ttl_ms": 600000} for job in batch]
+            grants = node.request("POST", "/acquisitions", {"locks": locks}).json["results"]
+            releases = (f"DELETE /locks/{job}?token={grant['token']}&outcome=failed HTTP/1.1\r\nHost: localhost\r\n\r\n".encode()
+                        for job, grant in zip(batch, grants, strict=True))  # fmt: skip
+            with Crowd(node.http_port, 16) as crowd:
+                equal(crowd.ask(releases), {200: len(batch)}, "the releases")
+
+        equal([row[1] for row in columns_of(client.run("status")[1]) if row[0] == "job"], ids, "the lines")
+        document = json.loads(client.run("status", "--json")[1])
+        equal([entry["name"] for entry in document["problems"] if entry["kind"] == "job"], ids, "the document's problems")
+        equal([job["id"] for job in document["jobs"]], ids, "the document's jobs")
+        check("and 1050 more jobs with problems" in client.on_terminal("status", codes=(REFUSED,)), "a terminal gets 50")
+
+        before = log_entries()
+        summary = json.loads(client.done("history", "--since", "1d", "--json"))
+        equal([(job["id"], job["problems"]) for job in summary["jobs"]], [(job, 1) for job in ids], "the summary")
+        check(log_entries() - before < len(ids), "the summary doesn't cost a log entry for each job")
 
 
 def test_status_warns_of_a_job_that_no_host_can_start() -> None:

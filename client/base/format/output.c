@@ -49,6 +49,13 @@ void output_json(const struct output *output, const json_t *value)
     free(text);
 }
 
+void output_json_member(const struct output *output, const char *key, const json_t *value)
+{
+    char *text = output_json_text(output, value != NULL ? value : json_null());
+    (void)fprintf(output->file, "\"%s\":%s,", key, text);
+    free(text);
+}
+
 bool output_is_read(const struct output *output)
 {
     struct pollfd reader = {.fd = fileno(output->file)};

@@ -25,6 +25,9 @@ char *output_json_text(const struct output *output, const json_t *value);
 /* Prints `value` as output_json_text renders it, and a newline. */
 void output_json(const struct output *output, const json_t *value);
 
+/* Prints `"key":value` and a comma, for a JSON object that is printed in parts. A `value` of NULL stands for null. */
+void output_json_member(const struct output *output, const char *key, const json_t *value);
+
 /* Returns false if the output is a pipe or a socket whose reader has gone. */
 bool output_is_read(const struct output *output);
 

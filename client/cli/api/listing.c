@@ -85,10 +85,16 @@ void pages_print_json(struct pages *pages, const char *before)
 
 /* ---- tables ---- */
 
+static void listing_open_at(struct listing *listing, struct request *request, const struct list_layout *layout,
+                            const struct output *output)
+{
+    *listing = (struct listing){.request = request, .output = output, .layout = layout, .is_empty = true};
+    listing->table = show_table(output, layout->fields);
+}
+
 void listing_open(struct listing *listing, struct request *request, const struct list_layout *layout)
 {
-    *listing = (struct listing){.request = request, .layout = layout, .is_empty = true};
-    listing->table = show_table(&request->output, layout->fields);
+    listing_open_at(listing, request, layout, &request->output);
 }
 
 static bool has_values(const struct output *output, const struct show_field *fields, const json_t *object)
@@ -103,7 +109,7 @@ static bool has_values(const struct output *output, const struct show_field *fie
 void listing_add(struct listing *listing, json_t *row)
 {
     const struct list_layout *layout = listing->layout;
-    const struct output *output = &listing->request->output;
+    const struct output *output = listing->output;
     json_t *object = layout->summarize != NULL ? layout->summarize(output, row) : json_incref(row);
     if (layout->base_columns != 0 && !has_values(output, layout->fields + layout->base_columns, object)) {
         table_shorten_row(listing->table, layout->base_columns);
@@ -118,8 +124,50 @@ void listing_close(struct listing *listing)
     const struct request *request = listing->request;
     table_close(listing->table);
     if (request->code == 0 && listing->is_empty && request->output.is_terminal && listing->layout->none != NULL) {
-        (void)fprintf(request->output.file, "%s\n", listing->layout->none);
+        (void)fprintf(listing->output->file, "%s\n", listing->layout->none);
     }
+}
+
+/* ---- held lists ---- */
+
+void held_listing_open(struct held_listing *held, struct request *request, const struct list_layout *layout)
+{
+    spool_open(&held->spool, &request->output);
+    listing_open_at(&held->listing, request, layout, &held->spool.output);
+}
+
+void held_listing_add(struct held_listing *held, json_t *row)
+{
+    if (held->listing.request->common.json) {
+        spool_add_element(&held->spool, row);
+    } else {
+        listing_add(&held->listing, row);
+    }
+}
+
+static void held_document_print(const struct held_listing *held, json_t *head, const char *key)
+{
+    const struct output *output = &held->listing.request->output;
+    (void)fputc('{', output->file);
+    for (void *at = json_object_iter(head); at != NULL; at = json_object_iter_next(head, at)) {
+        output_json_member(output, json_object_iter_key(at), json_object_iter_value(at));
+    }
+    spool_print_array(&held->spool, key, output);
+    (void)fputs("}\n", output->file);
+}
+
+void held_listing_close(struct held_listing *held, json_t *head, const char *key)
+{
+    const struct request *request = held->listing.request;
+    if (request->code == 0 && request->common.json) {
+        held_document_print(held, head, key);
+    }
+    listing_close(&held->listing);
+    if (request->code == 0 && !request->common.json) {
+        spool_print(&held->spool, &request->output);
+    }
+    spool_close(&held->spool);
+    json_decref(head);
 }
 
 /* ---- complete lists ---- */

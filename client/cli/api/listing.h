@@ -2,6 +2,7 @@
 #ifndef BATON_CLI_API_LISTING_H
 #define BATON_CLI_API_LISTING_H
 
+#include "base/format/spool.h"
 #include "cli/api/request.h"
 
 /* A cursor over one list. Set the first four fields, and zero the rest. */
@@ -41,6 +42,7 @@ struct list_layout {
 /* A table that is being printed. */
 struct listing {
     struct request *request;
+    const struct output *output;
     const struct list_layout *layout;
     struct table *table;
     bool is_empty;
@@ -49,6 +51,19 @@ struct listing {
 void listing_open(struct listing *listing, struct request *request, const struct list_layout *layout);
 void listing_add(struct listing *listing, json_t *row);
 void listing_close(struct listing *listing);
+
+/* A list that takes many requests, and of which nothing is printed if one of them fails. Until then its rows are kept
+ * as text: that of a table, or with --json that of an array. */
+struct held_listing {
+    struct spool spool;
+    struct listing listing;
+};
+
+void held_listing_open(struct held_listing *held, struct request *request, const struct list_layout *layout);
+void held_listing_add(struct held_listing *held, json_t *row);
+/* Prints the list unless the request has failed. With --json it is the field `key` of a document, after the fields of
+ * the object `head`. Releases `head`. */
+void held_listing_close(struct held_listing *held, json_t *head, const char *key);
 
 /* Fetches all pages of the list at `path`, and prints them as a table, or with --json as one document in the service's
  * format. `key` names the array of rows in a page. Frees `path`. */

@@ -107,9 +107,13 @@ static json_t *summary_shorten(const struct output *output, json_t *summary)
 
 void history_summary(struct request *request, int64_t since_ms)
 {
-    json_t *summaries = json_array();
+    static const struct list_layout layout = {
+        .fields = fields, .none = "there are no jobs", .summarize = summary_shorten};
+    struct held_listing summaries;
+    held_listing_open(&summaries, request, &layout);
     struct pages pages;
     (void)collection_list(&pages, request, &collection_jobs, NULL, NULL);
+    request->reads_locally = true;
     for (const json_t *job; request->code == 0 && (job = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
         json_t *rows = json_array();
         history_add_firings(request, result_string(job, "id"), job,
@@ -117,14 +121,11 @@ void history_summary(struct request *request, int64_t since_ms)
         if (json_array_size(rows) == 0) {
             history_add_runs(request, result_string(job, "id"), rows);
         }
-        (void)json_array_append_new(summaries, job_summarize(job, rows, &request->output, since_ms));
+        json_t *summary = job_summarize(job, rows, &request->output, since_ms);
+        held_listing_add(&summaries, summary);
+        json_decref(summary);
         json_decref(rows);
     }
     pages_close(&pages);
-    if (request->code == 0) {
-        listing_print_response(
-            request, json_pack("{s:o, s:O}", "since", field_instant_new(since_ms / 1000), "jobs", summaries), "jobs",
-            &(struct list_layout){.fields = fields, .none = "there are no jobs", .summarize = summary_shorten});
-    }
-    json_decref(summaries);
+    held_listing_close(&summaries, json_pack("{s:o}", "since", field_instant_new(since_ms / 1000)), "jobs");
 }

@@ -38,7 +38,8 @@ struct report {
      * clock. */
     int64_t now_ms;
     size_t n_read;
-    json_t *rows; /* the rows that pass the filters */
+    size_t n_selected; /* the rows that pass the filters */
+    struct held_listing rows;
 };
 
 /* ---- reading ---- */
@@ -108,7 +109,8 @@ static void report_read(struct report *report, const char *job)
     for (json_t *row; (row = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
         report->n_read++;
         if (report_selects(report, row)) {
-            (void)json_array_append(report->rows, row);
+            report->n_selected++;
+            held_listing_add(&report->rows, row);
         }
     }
     pages_close(&pages);
@@ -195,6 +197,8 @@ static const char *describe_empty(const struct report *report)
 static void report_show(struct report *report)
 {
     struct request *request = &report->request;
+    struct list_layout layout = {.fields = fields, .summarize = row_summary};
+    held_listing_open(&report->rows, request, &layout);
     if (request->arguments.count == 0) {
         report_read(report, NULL);
     }
@@ -206,21 +210,16 @@ static void report_show(struct report *report)
             report_read(report, request->arguments.list[i]);
         }
     }
-    if (request->code != 0) {
-        return;
-    }
-    const struct list_layout layout = {.fields = fields, .none = describe_empty(report), .summarize = row_summary};
-    listing_print_response(
-        request, json_pack("{s:o, s:O}", "now", field_instant_new(report->now_ms / 1000), "rows", report->rows), "rows",
-        &layout);
-    if (report->older_than_ms != OPTION_ABSENT && json_array_size(report->rows) > 0) {
+    layout.none = describe_empty(report);
+    held_listing_close(&report->rows, json_pack("{s:o}", "now", field_instant_new(report->now_ms / 1000)), "rows");
+    if (report->older_than_ms != OPTION_ABSENT && report->n_selected > 0) {
         request_fail(request, EXIT_REFUSED);
     }
 }
 
 int fleet_report(int argc, char **argv)
 {
-    struct report report = {.older_than_ms = OPTION_ABSENT, .rows = json_array()};
+    struct report report = {.older_than_ms = OPTION_ABSENT};
     const struct option_entry options[] = {
         {"older-than", 0, "DUR", "only hosts without a success in that time, whatever the reason",
          .duration_ms = &report.older_than_ms},
@@ -240,6 +239,5 @@ int fleet_report(int argc, char **argv)
         period_warn_of_zone(report.rebooted_since);
         report_show(&report);
     }
-    json_decref(report.rows);
     return request_close(&report.request);
 }

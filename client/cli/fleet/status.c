@@ -12,8 +12,7 @@
 #include "lib/result.h"
 #include "shared/system/errors.h"
 
-/* How many entries of each list a terminal gets without --all. In a pipe, this limits only the jobs without
- * problems. */
+/* How many jobs without problems are shown without --all. */
 enum { SHOWN = 50 };
 /* After the first SHOWN jobs without problems, up to SHOWN more are shown if no host can start them or if they wait to
  * reboot. This limits how many jobs are searched for such cases. */
@@ -25,10 +24,12 @@ struct overview {
     bool shows_all;
     bool is_strict;
 
-    json_t *jobs; /* the jobs that have a problem */
     json_t *counts;
     bool is_restored;
-    json_t *hosts; /* the hosts that are down or have an agent down, except drained and rebooting ones */
+    /* For --json: the hosts that are down or have an agent down, except drained and rebooting ones. */
+    struct spool hosts;
+    int64_t down_count;
+    int64_t agent_down_count;
     int64_t drained_count;
     json_t *cluster; /* from health_of_cluster */
     struct problems list;
@@ -42,16 +43,17 @@ static void hosts_read(struct overview *overview)
     (void)collection_list(&pages, overview->request, &collection_hosts, "down,agent_down", overview->prefix);
     overview->drained_count = field_number(json_object_get(pages.page, "counts"), "drained");
     for (json_t *host; (host = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
-        if (!field_flag(host, "drained") && result_string(host, "phase")[0] == 0) {
-            json_array_append(overview->hosts, host);
+        if (field_flag(host, "drained") || result_string(host, "phase")[0] != 0) {
+            continue;
+        }
+        bool is_down = result_has_string(host, "state", "down");
+        overview->down_count += is_down;
+        overview->agent_down_count += !is_down;
+        if (overview->request->common.json) {
+            spool_add_element(&overview->hosts, host);
         }
     }
     pages_close(&pages);
-}
-
-static bool is_brief(const struct overview *overview)
-{
-    return overview->request->output.is_terminal && !overview->shows_all && !overview->request->common.json;
 }
 
 static void jobs_read(struct overview *overview)
@@ -61,11 +63,9 @@ static void jobs_read(struct overview *overview)
         overview->counts = json_incref(json_object_get(pages.page, "counts"));
         overview->is_restored = field_flag(pages.page, "restored");
         do {
-            const json_t *jobs = json_object_get(pages.page, "jobs");
             problems_add_page(&overview->list, pages.page);
-            (void)json_array_extend(overview->jobs, (json_t *)jobs);
-            pages.at = json_array_size(jobs);
-        } while (!(is_brief(overview) && problems_count(&overview->list, "job") >= SHOWN) &&
+            pages.at = json_array_size(json_object_get(pages.page, "jobs"));
+        } while (!(overview->list.is_brief && overview->list.n_open_of_jobs >= PROBLEMS_SHOWN) &&
                  pages_peek(&pages) != NULL);
     }
     pages_close(&pages);
@@ -80,7 +80,7 @@ static bool overview_read(struct overview *overview)
     }
     if (request->code == 0) {
         overview->cluster = health_of_cluster(request, NULL);
-        problems_add_nodes(&overview->list, request, overview->cluster);
+        problems_add_nodes(&overview->list, overview->cluster);
     }
     return request->code == 0;
 }
@@ -113,10 +113,6 @@ static void summary_print(const struct overview *overview)
         abort();
     }
     long long jobs = problem_count(overview->counts) + other_count(overview->counts);
-    int64_t down = 0;
-    for (size_t i = 0; i < json_array_size(overview->hosts); i++) {
-        down += result_has_string(json_array_get(overview->hosts, i), "state", "down");
-    }
     (void)fprintf(file, "%lld job%s", jobs, jobs == 1 ? "" : "s");
     const char *separator = ": ";
     for (size_t i = 0; i < sizeof states / sizeof states[0]; i++) {
@@ -126,83 +122,17 @@ static void summary_print(const struct overview *overview)
             separator = ", ";
         }
     }
-    size_t acknowledged = 0;
-    for (size_t i = 0; i < json_array_size(overview->jobs); i++) {
-        acknowledged += json_object_get(json_array_get(overview->jobs, i), "acknowledgement") != NULL;
-    }
+    size_t acknowledged = overview->list.n_acknowledged_jobs;
     if (acknowledged > 0) {
         (void)fprintf(file, "; %zu acknowledged", acknowledged);
     }
-    host_count_print(file, down, "down");
-    host_count_print(file, (int64_t)json_array_size(overview->hosts) - down, "with an agent down");
+    host_count_print(file, overview->down_count, "down");
+    host_count_print(file, overview->agent_down_count, "with an agent down");
     host_count_print(file, overview->drained_count, "drained");
-    bool is_ok = problems_count(&overview->list, "cluster") == 0;
+    bool is_ok = overview->list.n_open_of_cluster == 0;
     (void)fprintf(file, "; cluster %s", is_ok ? "ok" : overview->is_restored ? "restored" : "degraded");
     (void)fclose(file);
     status_item_print_line(&overview->request->output, "", line);
-}
-
-/* Says that `count` entries were omitted. If the output is a pipe, this goes to standard error, so that the output
- * contains only lines of data. */
-static void omission_print(const struct overview *overview, int64_t count, const char *what)
-{
-    const struct output *output = &overview->request->output;
-    if (count > 0 && output->is_terminal) {
-        (void)fprintf(output->file, "\n… and %lld more %s: add --all, or select jobs with --prefix\n", (long long)count,
-                      what);
-    } else if (count > 0) {
-        command_complain("%lld more %s are not shown: add --all", (long long)count, what);
-    }
-}
-
-/* Prints the problems of jobs if `of_jobs` is set, and otherwise those of hosts and the cluster. `is_acknowledged`
- * selects the acknowledged or the unacknowledged ones. Without --all, a terminal gets at most SHOWN entries, plus all
- * problems of the cluster. Returns how many jobs or hosts were omitted. */
-static int64_t problems_print_kind(const struct overview *overview, bool of_jobs, bool is_acknowledged)
-{
-    const json_t *entries = overview->list.problems;
-    size_t shown = 0;
-    int64_t left = 0;
-    for (size_t i = 0; i < json_array_size(entries); i++) {
-        const json_t *entry = json_array_get(entries, i);
-        if (result_has_string(entry, "kind", "job") != of_jobs ||
-            field_flag(entry, "acknowledged") != is_acknowledged) {
-            continue;
-        }
-        if (!is_brief(overview) || result_has_string(entry, "kind", "cluster") || shown++ < SHOWN) {
-            problems_print_entry(entry, false, &overview->request->output);
-        } else {
-            left += of_jobs ? (int64_t)json_array_size(json_object_get(entry, "jobs")) : 1;
-        }
-    }
-    return left;
-}
-
-/* Prints the problems, and then the notes. On a terminal, a cause that affects several jobs appears once. In a pipe,
- * each job has its own line. */
-static void problems_print(const struct overview *overview)
-{
-    const struct output *output = &overview->request->output;
-    for (size_t i = 0; !output->is_terminal && i < json_array_size(overview->jobs); i++) {
-        struct status_item item;
-        status_item_of_job(&item, output, json_array_get(overview->jobs, i));
-        status_item_print(&item, output);
-    }
-    int64_t unread = problem_count(overview->counts) - (int64_t)json_array_size(overview->jobs);
-    int64_t left = problems_print_kind(overview, true, false);
-    omission_print(overview, left + (is_brief(overview) && unread > 0 ? unread : 0), "jobs with problems");
-    omission_print(overview, problems_print_kind(overview, false, false), "problems of hosts");
-    if (output->is_terminal && problems_count(&overview->list, NULL) < json_array_size(overview->list.problems)) {
-        (void)fputs("\nAcknowledged:\n", output->file);
-    }
-    omission_print(overview, problems_print_kind(overview, true, true), "acknowledged jobs");
-    omission_print(overview, problems_print_kind(overview, false, true), "acknowledged hosts");
-    const json_t *notes = overview->list.notes;
-    size_t shown = 0;
-    for (; shown < json_array_size(notes) && (!is_brief(overview) || shown < SHOWN); shown++) {
-        problems_print_entry(json_array_get(notes, shown), true, output);
-    }
-    omission_print(overview, (int64_t)(json_array_size(notes) - shown), "notes");
 }
 
 static bool cannot_start(const json_t *job)
@@ -294,8 +224,8 @@ static void others_print(const struct overview *overview)
     }
     (void)fputs(output->is_terminal && shown > 0 ? "\n" : "", output->file);
     table_close(table);
-    omission_print(overview, shown >= most ? other_count(overview->counts) - (int64_t)shown : 0,
-                   "jobs without problems");
+    problems_print_omission(output, shown >= most ? other_count(overview->counts) - (int64_t)shown : 0,
+                            "jobs without problems");
 }
 
 /* Prints the document for --json. It has the form of a response to GET /status, with the problems and jobs of all
@@ -303,45 +233,43 @@ static void others_print(const struct overview *overview)
 static void document_print(const struct overview *overview)
 {
     const struct output *output = &overview->request->output;
-    for (size_t i = 0; i < json_array_size(overview->list.problems); i++) {
-        (void)json_object_del(json_array_get(overview->list.problems, i), "job");
-    }
     struct pages jobs;
     if (collection_list(&jobs, overview->request, &collection_jobs, NULL, overview->prefix)) {
-        json_t *head = json_pack(
-            "{s:O?, s:b, s:O?, s:O, s:O, s:O, s:O?, s:n}", "now", json_object_get(jobs.page, "now"), "restored",
-            overview->is_restored, "counts", json_object_get(jobs.page, "counts"), "problems", overview->list.problems,
-            "notes", overview->list.notes, "hosts_down", overview->hosts, "cluster", overview->cluster, "next");
-        char *text = output_json_text(output, head);
-        text[strlen(text) - 1] = ',';
-        pages_print_json(&jobs, text);
+        (void)fputc('{', output->file);
+        output_json_member(output, "now", json_object_get(jobs.page, "now"));
+        output_json_member(output, "restored", json_boolean(overview->is_restored));
+        output_json_member(output, "counts", json_object_get(jobs.page, "counts"));
+        problems_print_json(&overview->list);
+        (void)fputc(',', output->file);
+        spool_print_array(&overview->hosts, "hosts_down", output);
+        (void)fputc(',', output->file);
+        output_json_member(output, "cluster", overview->cluster);
+        output_json_member(output, "next", NULL);
+        pages_print_json(&jobs, "");
         (void)fputs(overview->request->code == 0 ? "}\n" : "", output->file);
-        free(text);
-        json_decref(head);
     }
     pages_close(&jobs);
 }
 
 static void overview_show(struct overview *overview)
 {
-    overview->jobs = json_array();
-    overview->hosts = json_array();
-    problems_open(&overview->list);
+    const struct request *request = overview->request;
+    spool_open(&overview->hosts, &request->output);
+    problems_open(&overview->list, request,
+                  request->output.is_terminal && !overview->shows_all && !request->common.json);
     if (overview_read(overview) && overview->request->common.json) {
         document_print(overview);
     } else if (overview->request->code == 0) {
         summary_print(overview);
-        problems_print(overview);
+        problems_print(&overview->list, problem_count(overview->counts));
         others_print(overview);
     }
-    if (problems_count(&overview->list, NULL) > 0 ||
-        (overview->is_strict && json_array_size(overview->list.notes) > 0)) {
+    if (overview->list.n_open > 0 || (overview->is_strict && overview->list.n_notes > 0)) {
         request_fail(overview->request, EXIT_REFUSED);
     }
     problems_close(&overview->list);
-    json_decref(overview->jobs);
     json_decref(overview->counts);
-    json_decref(overview->hosts);
+    spool_close(&overview->hosts);
     json_decref(overview->cluster);
 }
 
