@@ -30,10 +30,11 @@ import status
 import storm
 import systems
 import timetables
+import views
 import worst_requests
 
 PARTS = ("compare", "growth", "memory", "renewals", "stalls", "timetables", "worst-requests", "profile", "agent-starts", "agent-skips", "agent-skips-10x",
-         "run-skips", "idle-agents", "status", "many-ids", "job-output", "rolling", "report", "package-calls", *storm.SCENES)
+         "run-skips", "idle-agents", "status", "many-ids", "job-output", "rolling", "report", "views", "package-calls", *storm.SCENES)
 
 
 def parse():
@@ -45,7 +46,7 @@ def parse():
     parser.add_argument("--rounds", type=int, default=5, help="default: 5")
     parser.add_argument("--seconds", type=float, help="of each load in each round; default: 2, or 0.6 with closed-loop")
     parser.add_argument("--against", metavar="BATOND", type=os.path.abspath, help="another build takes part, as `baton before`")
-    parser.add_argument("--against-baton", metavar="BATON", type=os.path.abspath, help="the same for the client in agent-starts, run-skips and many-ids")
+    parser.add_argument("--against-baton", metavar="BATON", type=os.path.abspath, help="the same for the client in agent-starts, run-skips, many-ids and views")
     parser.add_argument("--against-packages", metavar="CHECKOUT", type=os.path.abspath, action="append", default=[],
                         help="the same for the language packages in package-calls; may be repeated")  # fmt: skip
     parser.add_argument("--no-peers", action="store_true", help="without etcd, ZooKeeper and Redis")
@@ -95,6 +96,7 @@ def main():
         "rolling": lambda: rolling.measure(options.rounds, options.against),
         "report": lambda: host_report.measure(options.rounds),
         "package-calls": lambda: package_calls.measure(options.rounds, options.against_packages),
+        "views": lambda: views.measure(options.rounds, options.against, options.against_baton),
         "run-skips": lambda: skips.measure(options.rounds, options.against_baton),
         **{scene: functools.partial(storm.measure, scene, options.rounds, not options.no_peers, options.against) for scene in storm.SCENES},
     }

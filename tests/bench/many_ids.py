@@ -11,7 +11,9 @@ import time
 import uuid
 from dataclasses import dataclass
 
+import cpu
 import harness
+import systems
 from crowd import Crowd
 from harness import STARTED, Cluster, Node, check, equal, unique, wait_for
 from program import Client
@@ -60,36 +62,49 @@ def time_next(case: Case) -> dict[str, float]:
     return {"next_ms": elapsed_ms}
 
 
-def run_notifier(case: Case) -> dict[str, float]:
-    """A new notifier, up to its first message."""
+def first_message(node: Node, baton: str) -> tuple[str, dict[str, float]]:
+    """Runs a new notifier up to its first message. Returns the message, and what it has cost."""
     name = unique("notifier")
     path = pathlib.Path(harness.ROOT, f"{name}.message")
     began = time.monotonic()
-    with Notifier([case.node], "--name", name, "--command", f"cat >{path}", executable=case.baton) as notifier:
-        wait_for(lambda: "msg=sent" in notifier.log, "the first message", 300, pause=0.2)
+    with Notifier([node], "--name", name, "--command", f"cat >{path}", executable=baton) as notifier:
+        wait_for(lambda: "msg=sent" in notifier.log, "the first message", 300, pause=0.01)
         elapsed_s = time.monotonic() - began
+        cpu_s = systems.Server(notifier.process, None).cpu_s()
         status = pathlib.Path(f"/proc/{notifier.process.pid}/status").read_text()
         notifier.stop()
-    equal(case.node.request("DELETE", f"/schedules/{name}?purge=true").status, 200, "the notifier's removal")
+    equal(node.request("DELETE", f"/schedules/{name}?purge=true").status, 200, "the notifier's removal")
     peak_mib = int(re.findall(r"VmHWM:\s*(\d+)", status)[0]) / 1024
-    message = path.read_text()
+    return path.read_text(), {"elapsed_ms": elapsed_s * 1000, "cpu_ms": cpu_s * 1000, "peak_mib": peak_mib}
+
+
+def run_notifier(case: Case) -> dict[str, float]:
+    used_s = cpu.used_seconds(case.node)
+    message, cost = first_message(case.node, case.baton)
+    node_s = cpu.used_seconds(case.node) - used_s
     if case.baton == harness.BATON:
-        check(peak_mib < MEMORY_MAX_MIB, f"the notifier has used {peak_mib:.0f} MiB")
+        check(cost["peak_mib"] < MEMORY_MAX_MIB, f"the notifier has used {cost['peak_mib']:.0f} MiB")
         check(f"{case.ids} lock ids" in message and ORDINARY_JOB in message, f"the message has the ids and the ordinary job: {message}")
-    return {"peak_mib": peak_mib, "message_s": elapsed_s, "message_bytes": len(message)}
+    return {"peak_mib": cost["peak_mib"], "message_s": cost["elapsed_ms"] / 1000, "notifier_s": cost["cpu_ms"] / 1000, "node_s": node_s,
+            "message_bytes": len(message)}  # fmt: skip
+
+
+def builds(against: str | None, against_baton: str | None) -> dict[str, tuple[str, str]]:
+    """The batond and baton of each build, by the text that ends the names of its cases."""
+    programs = {"": (harness.BATOND, harness.BATON)}
+    if against is not None or against_baton is not None:
+        programs[", baton before"] = (against or harness.BATOND, against_baton or harness.BATON)
+    return programs
 
 
 def measure(rounds: int, against: str | None, against_baton: str | None) -> dict[str, dict[str, list[float]]]:
     """The builds take turns in each round."""
     STARTED.clear()  # whose logs a failure shows
-    builds = {"": (harness.BATOND, harness.BATON)}
-    if against is not None or against_baton is not None:
-        builds[", baton before"] = (against or harness.BATOND, against_baton or harness.BATON)
     results: dict[str, dict[str, list[float]]] = {}
     with contextlib.ExitStack() as stack:
         cases = []
         for ids in SIZES:
-            for build, (batond, baton) in builds.items():
+            for build, (batond, baton) in builds(against, against_baton).items():
                 cluster = stack.enter_context(Cluster(size=1))
                 cluster.nodes[0].binary = batond
                 cases.append(Case(f"{ids:,} ids{build}", ids, cluster.start().leader(), baton))

@@ -129,7 +129,8 @@ def of_status(results):
 
 
 def of_many_ids(results: dict[str, dict[str, list[float]]]) -> Iterator[str]:
-    yield table("Lock ids that have expired", ["", "notifier's peak RSS, MiB", "first message after, s", "its bytes", "baton next, ms"],
+    yield table("Lock ids that have expired", ["", "notifier's peak RSS, MiB", "first message after, s", "notifier's CPU, s", "node's CPU, s",
+                                               "message, bytes", "baton next, ms"],
                 ([case, *map(spread, figures.values())] for case, figures in results.items()))  # fmt: skip
 
 
@@ -149,11 +150,17 @@ def of_package_calls(results: dict[str, dict[str, dict[str, list[float]]]]) -> I
                     ([name, *map(spread, figures.values())] for name, figures in programs.items()))  # fmt: skip
 
 
+def of_views(results: dict[str, dict[str, list[float]]]) -> Iterator[str]:
+    yield table("Views of a fleet", ["", "elapsed ms", "client's CPU, ms", "client's memory, MiB", "node's CPU, ms"],
+                ([case, *map(spread, figures.values())] for case, figures in results.items()))  # fmt: skip
+
+
 def text(results):
     parts = {"compare": of_comparison, "closed-loop": of_closed_loop, "growth": of_growth, "memory": of_memory, "renewals": of_renewals,
              "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips, "job-output": of_job_output,
              "agent-skips-10x": of_agent_skips, "worst-requests": of_worst_requests, "package-calls": of_package_calls,
              "idle-agents": of_idle_agents, "status": of_status, "many-ids": of_many_ids, "rolling": of_rolling, "report": of_host_report,
+             "views": of_views,
              "stalls": of_stalls, "timetables": of_stalls, "profile": of_profile, **dict.fromkeys(storm.SCENES, of_storm)}  # fmt: skip
     head = "# Benchmark results\n\n" + "".join(f"- {name}: {value}\n" for name, value in results["run"].items())
     head += "\nThree numbers are the least, the median and the most of the rounds. CPU and flushes are those for one request.\n"
