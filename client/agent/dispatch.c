@@ -211,8 +211,8 @@ static uint64_t advance_job(struct agent *agent, struct job_state *job_state)
     return MIN(wake_ms, job_state_wake_ms(job_state, &agent->now));
 }
 
-/* Whether a firing of the job depends on something that does not touch the job (agenda/visits.h): on its checks, which are
- * polled, or on the other jobs of its `limit`. */
+/* Whether a firing of the job depends on something that does not touch the job (agenda/visits.h): on its checks,
+ * which are polled, or on the other jobs of its `limit`. */
 static bool needs_every_visit(const struct job_state *job_state)
 {
     const struct pending *pending = job_state->pendings;

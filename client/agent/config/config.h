@@ -57,6 +57,7 @@ struct config_file {
 struct config_files {
     struct config_file *list;
     int count;
+    struct json_t *indexes; /* maps each file's absolute path, and its device and inode, to its index in `list` */
     enum config_format format;
     char **patterns; /* the glob patterns of `include`, ending with NULL; NULL if there is no `include` */
     bool is_single;  /* the command line names one file and no directory */

@@ -279,8 +279,11 @@ static const char *read_text(struct config_files *files, struct config_file *fil
         }
         ssize_t count = read(fd, file->text + file->len, size - file->len);
         if (count <= 0) {
+            const char *why = count == 0 ? NULL : describe_errno(files);
+            char *shrunk = realloc(file->text, file->len + 1); /* there may be thousands of small files */
+            file->text = shrunk != NULL ? shrunk : file->text;
             file->text[file->len] = 0;
-            return count == 0 ? NULL : describe_errno(files);
+            return why;
         }
         file->len += (size_t)count;
     }
@@ -401,28 +404,31 @@ static const char *file_read(struct config_files *files, struct config_file *fil
 
 const struct config_file *files_find(const struct config_files *files, const char *absolute)
 {
-    for (int i = 0; i < files->count; i++) {
-        if (strcmp(files->list[i].absolute, absolute) == 0) {
-            return &files->list[i];
-        }
-    }
-    return NULL;
+    const json_t *index = json_object_get(files->indexes, absolute);
+    return index != NULL ? &files->list[json_integer_value(index)] : NULL;
+}
+
+static bool inode_render(const char *path, char text[STAMP_BYTES])
+{
+    struct stat status;
+    return stat(path, &status) == 0 &&
+           snprintf(text, STAMP_BYTES, "%ju %ju", (uintmax_t)status.st_dev, (uintmax_t)status.st_ino) > 0;
+}
+
+static bool files_index(struct config_files *files, int index)
+{
+    char inode[STAMP_BYTES];
+    const struct config_file *file = &files->list[index];
+    return json_object_set_new_nocheck(files->indexes, file->absolute, json_integer(index)) == 0 &&
+           (!inode_render(file->path, inode) || json_object_set_new(files->indexes, inode, json_integer(index)) == 0);
 }
 
 /* Whether `path` is one of `files`. It compares inodes, because two patterns can spell one path differently, and a link
  * can give one file two names. */
 bool files_contain(const struct config_files *files, const char *path)
 {
-    struct stat wanted;
-    struct stat listed;
-    bool exists = stat(path, &wanted) == 0;
-    for (int i = 0; exists && i < files->count; i++) {
-        if (stat(files->list[i].path, &listed) == 0 && listed.st_dev == wanted.st_dev &&
-            listed.st_ino == wanted.st_ino) {
-            return true;
-        }
-    }
-    return false;
+    char inode[STAMP_BYTES];
+    return inode_render(path, inode) && json_object_get(files->indexes, inode) != NULL;
 }
 
 bool files_copy_text(struct config_files *files, struct config_file *file, const struct config_file *old)
@@ -486,7 +492,7 @@ static bool file_append(const struct reading *reading, const char *path, bool is
     }
     files->list = list;
     list[files->count++] = file;
-    return !is_kept || file_keep(files, &list[files->count - 1], old);
+    return files_index(files, files->count - 1) && (!is_kept || file_keep(files, &list[files->count - 1], old));
 }
 
 static bool file_add(void *reading, const char *path, bool is_in_directory)
@@ -512,7 +518,8 @@ static bool misnamed_refuse(const struct reading *reading, const char *path)
 
 bool files_read(const struct config_options *options, struct config_files *files)
 {
-    *files = (struct config_files){.format = options->format,
+    *files = (struct config_files){.indexes = json_object(),
+                                   .format = options->format,
                                    .is_single = options->paths[1] == NULL && !is_directory(options->paths[0])};
     struct reading reading = {options, files, json_array()};
     bool is_read = files_visit(options, file_add, misnamed_note, &reading);
@@ -648,5 +655,6 @@ void files_close(struct config_files *files)
         free(files->list[i].text);
     }
     free(files->list);
+    json_decref(files->indexes);
     client_arena_close(files->arena);
 }

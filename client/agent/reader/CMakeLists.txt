@@ -4,6 +4,7 @@ add_library(baton_agent_reader STATIC
     crontab_file.c
     crontab_parts.c
     crontabs.c
+    fallback.c
     reader.c
     salvage.c
     yaml_config.c

@@ -37,27 +37,38 @@ static bool read_jobs(struct loader *loader, const struct config_file *file)
     return file->error == NULL || loader_add_error(loader, file->error_line, file->summary, file->error) != NULL;
 }
 
-bool crontabs_read(struct loader *loader, const struct config_files *files)
+static bool collect_settings(struct loader *loader, struct config_files *files)
+{
+    bool goes_on = true;
+    for (int i = 0; goes_on && i < files->count; i++) {
+        goes_on = read_file(loader, &files->list[i]) || fallback_skip_file(loader, files, 0);
+    }
+    return goes_on && !loader->must_repeat;
+}
+
+/* Reads either the crontabs whose jobs run with one user's rights (`owner` is set), or the others. */
+static bool collect_jobs(struct loader *loader, struct config_files *files, bool has_owner)
+{
+    bool goes_on = true;
+    for (int i = 0; goes_on && i < files->count; i++) {
+        int job_count = loader->config->job_count;
+        goes_on = (files->list[i].owner != NULL) != has_owner || read_jobs(loader, &files->list[i]) ||
+                  fallback_skip_file(loader, files, job_count);
+    }
+    return goes_on && !loader->must_repeat;
+}
+
+bool crontabs_read(struct loader *loader, struct config_files *files)
 {
     if (loader->options->only_identity) {
         return files->is_single && read_file(loader, &files->list[0]);
     }
     struct value settings = {0};
-    bool is_valid = true;
     loader->settings = &settings;
-    for (int i = 0; is_valid && i < files->count; i++) {
-        is_valid = read_file(loader, &files->list[i]);
-    }
+    bool is_valid = collect_settings(loader, files);
     loader->settings = NULL;
     loader->file.file = loader->options->paths[0];
-    is_valid = is_valid && settings_add_options(loader, &settings, SCOPE_AGENT) && keys_read_agent(loader, &settings);
-    for (int i = 0; is_valid && i < files->count; i++) {
-        is_valid = files->list[i].owner != NULL || read_jobs(loader, &files->list[i]);
-    }
-    /* Crontabs whose jobs run with one user's rights (`owner` is set) are read last, so that a user can't take the id
-     * of one of root's jobs. */
-    for (int i = 0; is_valid && i < files->count; i++) {
-        is_valid = files->list[i].owner == NULL || read_jobs(loader, &files->list[i]);
-    }
-    return is_valid && parents_resolve(loader);
+    /* Users' own crontabs are read last, so that a user can't take the id of one of root's jobs. */
+    return is_valid && settings_add_options(loader, &settings, SCOPE_AGENT) && keys_read_agent(loader, &settings) &&
+           collect_jobs(loader, files, false) && collect_jobs(loader, files, true) && parents_resolve(loader);
 }

@@ -4,6 +4,16 @@
 
 #include "agent/config/loader.h"
 
+/* ---- fallback.c ---- */
+
+/* Prepares another attempt after an error: gives the file at fault its last valid text, or no text. Returns false if
+ * the error must end the load. */
+bool fallback_prepare(const struct loader *loader, struct config_files *files);
+/* Like fallback_prepare, for an error in the current file. It also lets this attempt go on with the next file, since an
+ * attempt for each of many invalid files would take quadratic time. It drops the jobs from `job_count` on, and sets
+ * `must_repeat`. The caller then fails once it has passed over the files. */
+bool fallback_skip_file(struct loader *loader, struct config_files *files, int job_count);
+
 /* ---- salvage.c ---- */
 
 /* For a load with `only_identity`, which recovers the agent's identity from an invalid file: reads the entries of
@@ -16,7 +26,7 @@ bool salvage_identity(struct loader *loader, struct value *mapping, int lost_lin
 /* Reports a setting that has no effect. In a load with `is_tolerant`, that is an error which stops no job, and the
  * function returns true. Otherwise it fails. `cause` must not quote the file, and `detail` is only for the log. */
 bool crontabs_report_dropped(struct loader *loader, struct place place, const char *cause, const char *detail);
-bool crontabs_read(struct loader *loader, const struct config_files *files);
+bool crontabs_read(struct loader *loader, struct config_files *files);
 /* Takes the agent's keys from one crontab. Crontabs are read in two passes: the first collects these keys in
  * loader->settings, and the second applies the file's `prefix` to its jobs. */
 bool crontabs_add_settings(struct loader *loader, const struct value *agent);

@@ -1,5 +1,5 @@
 /* If one crontab or included file is invalid, a load with `is_tolerant` is usually repeated with that file's last valid
- * text, or without the file (fall_back decides). config/loader.h describes the steps of a load. */
+ * text, or without the file (fallback.c). config/loader.h describes the steps of a load. */
 #include "agent/reader/reader.h"
 
 #include <limits.h>
@@ -21,60 +21,6 @@ struct config *config_load(const char *path, enum config_format format, int64_t 
 {
     struct config_verdict verdict;
     return config_load_first(&(struct config_options){.paths = {path}, .format = format}, now_s, why, &verdict);
-}
-
-/* Returns the file to reject for the last error, or NULL if the error is not in a file, as with a wrong --set. */
-static struct config_file *file_at_fault(const struct loader *loader, const struct config_files *files)
-{
-    for (int i = 0; i < files->count; i++) {
-        struct config_file *file = &files->list[i];
-        if (file->path == loader->failed.file) {
-            bool is_conflict = loader->has_include && loader->involved != NULL;
-            return is_conflict
-                       ? &files->list[files_blame(loader->options->previous, file, loader->involved) - files->list]
-                       : file;
-        }
-    }
-    return NULL;
-}
-
-static bool record_error(const struct loader *loader, struct config_files *files, struct config_file *file)
-{
-    char error[2 * CONFIG_WHY_BYTES];
-    char summary[CONFIG_WHY_BYTES];
-    if (file->path == loader->failed.file) {
-        file->error_line = loader->failed.line;
-        (void)snprintf(error, sizeof error, "%s", loader->why);
-        (void)snprintf(summary, sizeof summary, "the file is invalid: %s", loader->cause);
-    } else {
-        (void)snprintf(error, sizeof error, "%.400s: rejected because of %s", file->path, loader->why);
-        (void)snprintf(summary, sizeof summary, "rejected because of %.100s:%d: %s", basename(loader->failed.file),
-                       loader->failed.line, loader->cause);
-    }
-    file->error = client_arena_copy(&files->arena, error);
-    file->summary = file->refusal != NULL ? file->refusal : client_arena_copy(&files->arena, summary);
-    file->refusal = NULL;
-    return file->error != NULL && file->summary != NULL;
-}
-
-/* Prepares another attempt after an error: gives the file at fault its last valid text, or no text. Returns false if
- * the error must end the load. */
-static bool fall_back(const struct loader *loader, struct config_files *files)
-{
-    const struct config *previous = loader->options->previous;
-    struct config_file *file = file_at_fault(loader, files);
-    bool is_essential = files->format == CONFIG_YAML ? file == files->list : files->is_single && previous == NULL;
-    if (!loader->options->is_tolerant || file == NULL || is_essential || (file->error != NULL && file->text == NULL)) {
-        return false;
-    }
-    free(file->text);
-    file->text = NULL;
-    if (file->error != NULL) {
-        return true;
-    }
-    const struct config_file *old = previous != NULL ? files_find(&previous->files, file->absolute) : NULL;
-    bool keeps_jobs = old != NULL && old->text != NULL && (!file->is_absent || previous->files.is_single);
-    return record_error(loader, files, file) && (!keeps_jobs || files_copy_text(files, file, old));
 }
 
 /* Makes one attempt to build the configuration from `files`. After an error, loader->config is NULL. */
@@ -121,7 +67,7 @@ struct config *config_load_first(const struct config_options *options, int64_t n
             return loader.config;
         }
         describe_rejection(&loader, verdict->rejection);
-        goes_on = fall_back(&loader, &files);
+        goes_on = loader.must_repeat || fallback_prepare(&loader, &files);
     }
     files_close(&files);
     return NULL;

@@ -177,22 +177,25 @@ static bool is_new_in_file(const struct loader *loader, const json_t *owners, co
 
 /* Reads the jobs of all included files, in two passes. Jobs that their file did not have in the previous load come
  * last, so that a new job can't take the name of an existing one. */
-static bool read_included_jobs(struct loader *loader, struct config_files *files, const struct document *documents)
+static bool read_included_jobs(struct loader *loader, struct config_files *files, struct document *documents,
+                               const json_t *owners)
 {
-    json_t *owners = owners_of(loader->options->previous);
-    bool is_valid = true;
+    bool goes_on = true;
     for (int pass = 0; pass < 2; pass++) {
-        for (int i = 1; is_valid && i < files->count; i++) {
+        for (int i = 1; goes_on && i < files->count; i++) {
+            int job_count = loader->config->job_count;
+            bool is_valid = true;
             select_file(loader, &files->list[i]);
             for (struct value *job = documents[i].first_job; is_valid && job != NULL; job = job->next) {
                 if (is_new_in_file(loader, owners, job) == (pass == 1)) {
                     is_valid = read_included_job(loader, files, &documents[i], job);
                 }
             }
+            documents[i].first_job = is_valid ? documents[i].first_job : NULL;
+            goes_on = is_valid || fallback_skip_file(loader, files, job_count);
         }
     }
-    json_decref(owners);
-    return is_valid;
+    return goes_on && !loader->must_repeat;
 }
 
 static bool report_rejected(struct loader *loader, const struct config_file *file)
@@ -208,17 +211,12 @@ static bool report_rejected(struct loader *loader, const struct config_file *fil
 /* Whether the previous configuration has this job, and the job's file has changed since. If so, a missing parent makes
  * the caller reject the whole file and keep its last valid text, because a typo in `after` must not remove a working
  * job. */
-static bool is_edited(const struct config *previous, const struct config_job *job)
+static bool is_edited(const struct loader *loader, const json_t *owners, const struct config_job *job)
 {
-    for (int i = 0; previous != NULL && i < previous->job_count; i++) {
-        if (strcmp(previous->jobs[i].spec.id, job->spec.id) == 0) {
-            return file_has_changed(previous, job->file);
-        }
-    }
-    return false;
+    return json_object_get(owners, job->spec.id) != NULL && file_has_changed(loader->options->previous, job->file);
 }
 
-static bool skip_jobs_without_timetable(struct loader *loader)
+static bool skip_jobs_without_timetable(struct loader *loader, const json_t *owners)
 {
     struct config *config = loader->config;
     for (int i = config->job_count - 1; i >= 0; i--) {
@@ -232,7 +230,7 @@ static bool skip_jobs_without_timetable(struct loader *loader)
             loader, (struct place){job.file->path, job.line},
             "after: \"%.60s\" is not loaded from any file, so job \"%.60s\" needs a timetable: either cron or every",
             job.spec.constraints.after[0], job.spec.id);
-        if (is_edited(loader->options->previous, &job) ||
+        if (is_edited(loader, owners, &job) ||
             !skip_job(loader, job.line, "after: the job whose timetable it takes is not loaded", job.spec.id)) {
             return false;
         }
@@ -246,13 +244,17 @@ static bool read_included(struct loader *loader, struct config_files *files, con
     bool is_valid = documents != NULL;
     for (int i = 1; is_valid && i < files->count; i++) {
         documents[i].file = &files->list[i];
-        is_valid = parse_included(loader, &documents[i], main_defaults);
+        is_valid = parse_included(loader, &documents[i], main_defaults) ||
+                   fallback_skip_file(loader, files, loader->config->job_count);
     }
-    is_valid = is_valid && read_included_jobs(loader, files, documents);
+    json_t *owners = owners_of(loader->options->previous);
+    is_valid = is_valid && !loader->must_repeat && read_included_jobs(loader, files, documents, owners);
     for (int i = 1; is_valid && i < files->count; i++) {
         is_valid = files->list[i].error == NULL || report_rejected(loader, &files->list[i]);
     }
-    return is_valid && parents_resolve(loader) && skip_jobs_without_timetable(loader);
+    is_valid = is_valid && parents_resolve(loader) && skip_jobs_without_timetable(loader, owners);
+    json_decref(owners);
+    return is_valid;
 }
 
 /* ---- the main file ---- */

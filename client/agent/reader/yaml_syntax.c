@@ -13,6 +13,7 @@ struct survey {
     int flow_depth;
     int block_depth;
     int anchors;    /* the number of anchors and %TAG directives */
+    int values;     /* the number of documents, and of entries in lists and mappings */
     int line;       /* the line of the last token */
     int flow_line;  /* the line of the latest [ or { that is not nested in another */
     int quote_line; /* where a quoted string begins that runs on into the line of the syntax error */
@@ -26,6 +27,15 @@ static void survey_take(struct survey *survey, const yaml_token_t *token, int li
     case YAML_FLOW_MAPPING_START_TOKEN:
         survey->flow_line = survey->flow_depth == 0 ? survey->line : survey->flow_line;
         survey->flow_depth++;
+        survey->values++;
+        break;
+    case YAML_FLOW_ENTRY_TOKEN:
+    case YAML_BLOCK_ENTRY_TOKEN:
+    case YAML_DOCUMENT_START_TOKEN:
+        survey->values++;
+        break;
+    case YAML_KEY_TOKEN:
+        survey->values += survey->flow_depth == 0; /* otherwise its bracket or comma has counted */
         break;
     case YAML_FLOW_SEQUENCE_END_TOKEN:
     case YAML_FLOW_MAPPING_END_TOKEN:
@@ -70,8 +80,8 @@ static struct survey survey_make(const uint8_t *text, size_t len, int line)
         return survey;
     }
     yaml_parser_set_input_string(&scanner, text, len);
-    while (!is_too_deep(&survey) && survey.anchors <= SYNTAX_ANCHORS_MAX && yaml_parser_scan(&scanner, &token) != 0 &&
-           token.type != YAML_NO_TOKEN) {
+    while (!is_too_deep(&survey) && survey.anchors <= SYNTAX_ANCHORS_MAX && survey.values <= SYNTAX_VALUES_MAX &&
+           yaml_parser_scan(&scanner, &token) != 0 && token.type != YAML_NO_TOKEN) {
         survey_take(&survey, &token, line);
         yaml_token_delete(&token);
     }
@@ -86,6 +96,8 @@ int syntax_check_limits(const uint8_t *text, size_t len, char *why, size_t why_s
         (void)snprintf(why, why_size, "lists and mappings are nested more than %d deep", SYNTAX_DEPTH_MAX);
     } else if (survey.anchors > SYNTAX_ANCHORS_MAX) {
         (void)snprintf(why, why_size, "there are more than %d anchors and directives", SYNTAX_ANCHORS_MAX);
+    } else if (survey.values > SYNTAX_VALUES_MAX) {
+        (void)snprintf(why, why_size, "the file has more than %d values: split it", SYNTAX_VALUES_MAX);
     } else {
         return 0;
     }

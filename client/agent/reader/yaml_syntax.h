@@ -10,6 +10,8 @@
 /* libyaml's running time grows quadratically with the nesting depth, and with the number of anchors and directives. A
  * valid configuration needs a depth of only 4, and neither anchors nor directives. */
 enum { SYNTAX_DEPTH_MAX = 16, SYNTAX_ANCHORS_MAX = 1000 };
+/* Each value takes about 100 bytes of memory, however short it is in the file. The limit allows 100 for each job. */
+enum { SYNTAX_VALUES_MAX = 1000000 };
 
 #define SYNTAX_QUOTE_CRON "cron: quote it, as in cron: \"*/5 * * * *\": YAML gives *, @, ? and , a meaning of their own"
 

@@ -9,31 +9,56 @@
 
 /* ---- kept jobs ---- */
 
-/* Whether `error` may be the reason why the job `schedule` is missing from the configuration. `path` is the file that
- * defined the job. It is NULL if an older release wrote the state file, and then matches any file. */
-static bool error_hides_job(const struct config_error *error, const char *schedule, const char *path)
+/* Whether `error`, which is not about one job, may be the reason why a job of the file `path` is missing. `path` is ""
+ * if an older release wrote the state file, and then matches any file. */
+static bool error_hides_file(const struct config_error *error, const char *path)
 {
-    if (error->job != NULL) {
-        size_t len = strlen(error->job);
-        return strncmp(schedule, error->job, len) == 0 && (schedule[len] == 0 || schedule[len] == '@');
-    }
-    if (error->file->text != NULL) { /* the file's last valid text is still in use, so its jobs are loaded */
+    if (error->job != NULL || error->file->text != NULL) { /* with its last valid text, the file's jobs are loaded */
         return false;
     }
     /* The path that could not be read may also be a directory or a glob pattern. */
     const char *refused = error->file->absolute;
-    return path == NULL || strcmp(refused, path) == 0 || fnmatch(refused, path, FNM_PATHNAME | FNM_LEADING_DIR) == 0;
+    if (strpbrk(refused, "*?[\\") != NULL && fnmatch(refused, path, FNM_PATHNAME | FNM_LEADING_DIR) == 0) {
+        return true;
+    }
+    size_t len = strlen(refused);
+    return path[0] == 0 || (strncmp(refused, path, len) == 0 && (path[len] == 0 || path[len] == '/'));
+}
+
+/* Finds the first error about a job or a file. Each object maps a name to an index in config->errors. */
+struct causes {
+    const struct config *config;
+    json_t *by_job;
+    json_t *by_file; /* filled on demand; `error_count` means that there is none */
+};
+
+static int first_error_of_file(const struct causes *causes, const char *path)
+{
+    const json_t *known = json_object_get(causes->by_file, path);
+    if (known != NULL) {
+        return (int)json_integer_value(known);
+    }
+    int index = 0;
+    while (index < causes->config->error_count && !error_hides_file(&causes->config->errors[index], path)) {
+        index++;
+    }
+    (void)json_object_set_new_nocheck(causes->by_file, path, json_integer(index));
+    return index;
 }
 
 /* Returns the error that keeps a former job from being loaded, or NULL if the job was removed on purpose. */
-static const struct config_error *find_cause(const struct config *config, const char *schedule, const json_t *job)
+static const struct config_error *find_cause(const struct causes *causes, const char *schedule, const json_t *job)
 {
-    for (int i = 0; i < config->error_count; i++) {
-        if (error_hides_job(&config->errors[i], schedule, json_string_value(json_object_get(job, "file")))) {
-            return &config->errors[i];
-        }
+    const char *path = json_string_value(json_object_get(job, "file"));
+    int index = first_error_of_file(causes, path != NULL ? path : "");
+    char id[BATON_NAME_MAX + 1];
+    (void)snprintf(id, sizeof id, "%s", schedule);
+    for (char *end = id + strlen(id); end != NULL; end = strrchr(id, '@')) { /* a rolling job's schedule is ID@HOST */
+        *end = 0;
+        const json_t *own = json_object_get(causes->by_job, id);
+        index = own != NULL && json_integer_value(own) < index ? (int)json_integer_value(own) : index;
     }
-    return NULL;
+    return index < causes->config->error_count ? &causes->config->errors[index] : NULL;
 }
 
 json_t *file_errors_keep_jobs(const struct config *config, json_t *former)
@@ -41,16 +66,24 @@ json_t *file_errors_keep_jobs(const struct config *config, json_t *former)
     for (int i = 0; i < config->job_count; i++) {
         (void)json_object_del(former, config->jobs[i].schedule);
     }
+    const struct causes causes = {config, json_object(), json_object()};
+    for (int i = config->error_count - 1; i >= 0; i--) {
+        if (config->errors[i].job != NULL) {
+            (void)json_object_set_new_nocheck(causes.by_job, config->errors[i].job, json_integer(i));
+        }
+    }
     json_t *kept = json_object();
     for (void *at = json_object_iter(former); at != NULL; at = json_object_iter_next(former, at)) {
         const char *schedule = json_object_iter_key(at);
         json_t *job = json_object_iter_value(at);
-        const struct config_error *cause = find_cause(config, schedule, job);
+        const struct config_error *cause = find_cause(&causes, schedule, job);
         if (cause != NULL && !sync_is_placeholder(schedule) &&
             json_object_set_new(job, "problem", json_string_nocheck(cause->problem)) == 0) {
             (void)json_object_set(kept, schedule, job);
         }
     }
+    json_decref(causes.by_job);
+    json_decref(causes.by_file);
     return kept;
 }
 

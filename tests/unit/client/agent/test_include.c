@@ -289,6 +289,21 @@ static void test_a_typo_in_after_removes_no_job(void **state)
     assert_string_equal(load(), "m:! a:!");
 }
 
+static void test_several_invalid_files_each_keep_their_jobs(void **state)
+{
+    (void)state;
+    put("d/a.yaml", JOBS(JOB("u")));
+    put("d/b.yaml", JOBS(JOB("v")));
+    put("d/c.yaml", JOBS(JOB("w")));
+    assert_string_equal(load(), "a:u b:v c:w");
+    put("d/a.yaml", "jobs: [");
+    put("d/b.yaml", JOBS(JOB("v") JOB("x") JOB("y, ttl: never")));
+    put("d/c.yaml", JOBS(JOB("w, ttl: never")));
+    put("d/d.yaml", JOBS(JOB("x"))); /* the rejected text of b.yaml does not take this name */
+    put("d/e.yaml", "jobs: [");
+    assert_string_equal(load(), "a:u a:! b:v b:! c:w c:! d:x e:!");
+}
+
 int main(void)
 {
     (void)clearenv();
@@ -301,6 +316,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_moving_a_job_changes_no_identity, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_no_identity_is_guessed_if_the_error_is_in_its_line, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_an_error_costs_only_its_file, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(test_several_invalid_files_each_keep_their_jobs, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_files_that_are_out_of_reach_keep_their_jobs, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_a_name_stays_with_its_file, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_after_across_files, set_up, tear_down),

@@ -129,6 +129,23 @@ static void test_one_job_more_is_refused(void **state)
     assert_non_null(strstr(why, ":1003: \"jobs\" has more than 10000 entries"));
 }
 
+static void write_short_values(FILE *file, int count)
+{
+    (void)fputs("jobs: [", file);
+    for (int i = 0; i < count; i++) {
+        (void)fputs("a,", file);
+    }
+    (void)fputs("never parsed", file);
+}
+
+static void test_too_many_values_are_refused_before_they_are_stored(void **state)
+{
+    (void)state;
+    double took_s;
+    assert_null(load(&(struct shape){"short values", CONFIG_YAML, write_short_values}, 1000000, &took_s));
+    assert_non_null(strstr(why, ":1: the file has more than 1000000 values: split it"));
+}
+
 /* A file 20 times as large takes 20 times the CPU time if loading is linear, and 400 times if it is quadratic. Only
  * the ratio is judged, and one round within the bound is enough, so a busy machine does not fail the test. */
 static void test_time_grows_with_the_file(void **state)
@@ -159,6 +176,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_documented_number_of_jobs_loads_in_little_memory),
         cmocka_unit_test(test_one_job_more_is_refused),
+        cmocka_unit_test(test_too_many_values_are_refused_before_they_are_stored),
         cmocka_unit_test(test_time_grows_with_the_file),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,71 @@
+/* Decides what becomes of an invalid crontab or included file in a load with `is_tolerant`: the next attempt of the
+ * load gets the file's last valid text, or goes without the file. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/config/files.h"
+#include "agent/reader/formats.h"
+
+/* Returns the file to reject for the last error, or NULL if the error is not in a file, as with a wrong --set. */
+static struct config_file *file_at_fault(const struct loader *loader, const struct config_files *files)
+{
+    for (int i = 0; i < files->count; i++) {
+        struct config_file *file = &files->list[i];
+        if (file->path == loader->failed.file) {
+            bool is_conflict = loader->has_include && loader->involved != NULL;
+            return is_conflict
+                       ? &files->list[files_blame(loader->options->previous, file, loader->involved) - files->list]
+                       : file;
+        }
+    }
+    return NULL;
+}
+
+static bool record_error(const struct loader *loader, struct config_files *files, struct config_file *file)
+{
+    char error[2 * CONFIG_WHY_BYTES];
+    char summary[CONFIG_WHY_BYTES];
+    if (file->path == loader->failed.file) {
+        file->error_line = loader->failed.line;
+        (void)snprintf(error, sizeof error, "%s", loader->why);
+        (void)snprintf(summary, sizeof summary, "the file is invalid: %s", loader->cause);
+    } else {
+        (void)snprintf(error, sizeof error, "%.400s: rejected because of %s", file->path, loader->why);
+        (void)snprintf(summary, sizeof summary, "rejected because of %.100s:%d: %s", basename(loader->failed.file),
+                       loader->failed.line, loader->cause);
+    }
+    file->error = client_arena_copy(&files->arena, error);
+    file->summary = file->refusal != NULL ? file->refusal : client_arena_copy(&files->arena, summary);
+    file->refusal = NULL;
+    return file->error != NULL && file->summary != NULL;
+}
+
+bool fallback_prepare(const struct loader *loader, struct config_files *files)
+{
+    const struct config *previous = loader->options->previous;
+    struct config_file *file = file_at_fault(loader, files);
+    bool is_essential = files->format == CONFIG_YAML ? file == files->list : files->is_single && previous == NULL;
+    if (!loader->options->is_tolerant || file == NULL || is_essential || (file->error != NULL && file->text == NULL)) {
+        return false;
+    }
+    free(file->text);
+    file->text = NULL;
+    if (file->error != NULL) {
+        return true;
+    }
+    const struct config_file *old = previous != NULL ? files_find(&previous->files, file->absolute) : NULL;
+    bool keeps_jobs = old != NULL && old->text != NULL && (!file->is_absent || previous->files.is_single);
+    return record_error(loader, files, file) && (!keeps_jobs || files_copy_text(files, file, old));
+}
+
+bool fallback_skip_file(struct loader *loader, struct config_files *files, int job_count)
+{
+    if (file_at_fault(loader, files) != loader->source || !fallback_prepare(loader, files)) {
+        return false;
+    }
+    loader->must_repeat = true;
+    loader->config->job_count = job_count;
+    (void)loader_fail(loader, (struct place){loader->options->paths[0], 0}, "out of memory"); /* as in load_once */
+    return true;
+}
