@@ -12,6 +12,7 @@ import sys
 import time
 
 import agent
+import agent_size
 import compare
 import counts
 import growth
@@ -34,7 +35,7 @@ import views
 import worst_requests
 
 PARTS = ("compare", "growth", "memory", "renewals", "stalls", "timetables", "worst-requests", "profile", "agent-starts", "agent-skips", "agent-skips-10x",
-         "run-skips", "idle-agents", "status", "many-ids", "job-output", "rolling", "report", "views", "package-calls", *storm.SCENES)
+         "agent-size", "run-skips", "idle-agents", "status", "many-ids", "job-output", "rolling", "report", "views", "package-calls", *storm.SCENES)
 
 
 def parse():
@@ -46,7 +47,7 @@ def parse():
     parser.add_argument("--rounds", type=int, default=5, help="default: 5")
     parser.add_argument("--seconds", type=float, help="of each load in each round; default: 2, or 0.6 with closed-loop")
     parser.add_argument("--against", metavar="BATOND", type=os.path.abspath, help="another build takes part, as `baton before`")
-    parser.add_argument("--against-baton", metavar="BATON", type=os.path.abspath, help="the same for the client in agent-starts, run-skips, many-ids and views")
+    parser.add_argument("--against-baton", metavar="BATON", type=os.path.abspath, help="the same for the client in agent-starts, agent-size, run-skips, many-ids and views")
     parser.add_argument("--against-packages", metavar="CHECKOUT", type=os.path.abspath, action="append", default=[],
                         help="the same for the language packages in package-calls; may be repeated")  # fmt: skip
     parser.add_argument("--no-peers", action="store_true", help="without etcd, ZooKeeper and Redis")
@@ -87,6 +88,7 @@ def main():
         "worst-requests": lambda: worst_requests.measure(options.rounds),
         "profile": shares.measure,
         "agent-starts": lambda: agent.measure_starts(options.rounds, options.against_baton),
+        "agent-size": lambda: agent_size.measure(options.rounds, options.against_baton),
         "agent-skips": lambda: agent.measure_skips(options.rounds),
         "agent-skips-10x": agent.measure_tenfold_skips,
         "job-output": lambda: job_output.measure(options.rounds),

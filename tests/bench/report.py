@@ -110,6 +110,13 @@ def of_agent_skips(results):
                 ([jobs, *map(spread, figures.values())] for jobs, figures in results.items()))  # fmt: skip
 
 
+def of_agent_size(results: dict[str, dict[str, list[float]]]) -> Iterator[str]:
+    heads = {"check_ms": "--check", "start_ms": "start", "same_ms": "reload, no change", "one_ms": "… one job", "all_ms": "… all jobs",
+             "busy_ms": "busy minute", "peak_mib": "peak RSS, MiB"}  # fmt: skip
+    yield table("CPU of an agent with many jobs, ms", ["", *heads.values()],
+                ([case, *(spread(figures.get(name)) for name in heads)] for case, figures in results.items()))  # fmt: skip
+
+
 def of_run_skips(results):
     yield table("A skipped `baton run`", ["", "wall time, µs", "CPU, µs"], ([name, *map(spread, figures.values())] for name, figures in results.items()))
 
@@ -160,7 +167,7 @@ def text(results):
              "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips, "job-output": of_job_output,
              "agent-skips-10x": of_agent_skips, "worst-requests": of_worst_requests, "package-calls": of_package_calls,
              "idle-agents": of_idle_agents, "status": of_status, "many-ids": of_many_ids, "rolling": of_rolling, "report": of_host_report,
-             "views": of_views,
+             "views": of_views, "agent-size": of_agent_size,
              "stalls": of_stalls, "timetables": of_stalls, "profile": of_profile, **dict.fromkeys(storm.SCENES, of_storm)}  # fmt: skip
     head = "# Benchmark results\n\n" + "".join(f"- {name}: {value}\n" for name, value in results["run"].items())
     head += "\nThree numbers are the least, the median and the most of the rounds. CPU and flushes are those for one request.\n"
