@@ -407,6 +407,13 @@ static void history_set_problem(struct job_history *history, const struct deriva
     }
 }
 
+/* Returns the time of a firing's problem, if a success that makes up for the firing began within its window.
+ * Status may have shown the problem before that repair. Dated by the end of the window, it would later look like a new problem. */
+static int64_t repaired_problem_wall_ms(const struct firing_image *record)
+{
+    return record->attempts > 0 && record->ended_wall_ms != 0 ? record->ended_wall_ms : record->planned_s * 1000;
+}
+
 /* Adds a successful record to `history`. The ledger is read from newest to oldest, so any problems counted so far
  * belong to newer firings, and normally remain. The exception is a trigger that had to wait: if it started after the
  * newest problem arose (for a firing that never started, after its planned time), its success clears the problems. */
@@ -418,9 +425,13 @@ static void history_add_success(struct job_history *history, const struct firing
     bool stands_in = record->trigger != 0 && record->rerun_of_s == 0;
     const struct firing_image *problem = &history->problem.view.record;
     int64_t owed_wall_ms = problem->attempts == 0 ? problem->planned_s * 1000 : history->problem_wall_ms;
-    if (history->problem_wall_ms == 0 || (stands_in && record->started_wall_ms > owed_wall_ms)) {
+    bool makes_up = history->problem_wall_ms != 0 && stands_in && record->started_wall_ms > owed_wall_ms;
+    if (history->problem_wall_ms == 0 || makes_up) {
         history->n_problems = 0;
         history->since_wall_ms = record->ended_wall_ms;
+    }
+    if (makes_up && record->started_wall_ms < problem->window_end_ms) {
+        history->problem_wall_ms = repaired_problem_wall_ms(problem);
     }
     history->has_finished = true;
 }
@@ -433,13 +444,6 @@ static bool is_hidden_by_rerun(const struct job_history *history, const struct f
     int64_t rerun_of_s = history->problem.view.record.rerun_of_s;
     int64_t original_s = record->rerun_of_s != 0 ? record->rerun_of_s : record->planned_s;
     return !history->has_finished && rerun_of_s != 0 && original_s > rerun_of_s;
-}
-
-/* Returns the time of a firing's problem, if a newer firing that succeeded began within its window. Status may have
- * shown the problem before that repair. Dated by the end of the window, it would later look like a new problem. */
-static int64_t repaired_problem_wall_ms(const struct firing_image *record)
-{
-    return record->attempts > 0 && record->ended_wall_ms != 0 ? record->ended_wall_ms : record->planned_s * 1000;
 }
 
 /* Derives the history from the ledger, reading from the newest record until it has found both a success and a problem.

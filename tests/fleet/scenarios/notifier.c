@@ -288,6 +288,22 @@ SCENARIO(a_repaired_miss_is_not_announced_again)
     expect_text(webhook_changes(), "backup failing, backup ok");
 }
 
+/* The trigger waits for the parent until 03:05, and so makes up for the firing of 03:00. That firing is lost at 03:20,
+ * and closed at 03:30. */
+SCENARIO(a_miss_that_an_earlier_trigger_has_made_up_for_is_not_announced)
+{
+    agent_start("a", "defaults: {window: 30m, estimate: 10m}\njobs:\n"
+                     "- {job: dump, " NIGHTLY ", if_blocked: skip, shell: work 7m}\n"
+                     "- {job: upload, " NIGHTLY ", after: dump, shell: work 1m}\n");
+    baton_start("alerts", NOTIFY);
+    advance_to("02:58");
+    trigger_job("dump");
+    trigger_job("upload");
+    advance_to("03:45");
+    expect_firing("upload", "03:00", "{'state': 'missed'}");
+    expect_lacks(webhook_changes(), "upload");
+}
+
 /* A halt by a host that is down leaves no record, so the job's `last_problem` is still the earlier failure. */
 SCENARIO(a_halt_that_is_over_is_not_blamed_on_an_earlier_failure)
 {
