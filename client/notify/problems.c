@@ -219,7 +219,8 @@ void observation_apply_problems(struct observation *observation, const json_t *p
 
 /* ---- faults that replace others ---- */
 
-/* While the service lists `worse`, it doesn't list `milder` for the same node, host or notifier. */
+/* While the service lists `worse`, it may not list `milder` for the same node, host or notifier. For example, cloned
+ * agents overwrite each other's reports. */
 static const struct escalation {
     const char *milder;
     const char *worse;
@@ -227,8 +228,10 @@ static const struct escalation {
 } escalations[] = {
     {"certificate_expiring", "certificate_expired", false},
     {"disk_low", "disk_reserve", false},
+    {"file_rejected", "cloned", false},
     {"member_clock", "clock_disagreement", true},
     {"member_unreachable", "member_rolled_back", true},
+    {"over_limit", "cloned", false},
     {"over_limit", "file_rejected", false},
     {"undelivered", "notifier_down", false},
 };
@@ -243,7 +246,9 @@ bool observation_has_worse_fault(const struct observation *observation, const ch
             char worse[SUBJECT_KEY_BYTES];
             int prefix_len = escalation->is_ownerless ? 1 : (int)(code - key);
             (void)snprintf(worse, sizeof worse, "%.*s%s", prefix_len, key, escalation->worse);
-            return observation_find(observation, worse) != NULL;
+            if (observation_find(observation, worse) != NULL) {
+                return true;
+            }
         }
     }
     return false;

@@ -501,6 +501,8 @@ static void test_a_fault_that_has_become_a_worse_one_recovers_only_with_it(void 
         {"cluster", "n1", "member_unreachable", "member_rolled_back"},
         {"cluster", "other.notify", "undelivered", "notifier_down"},
         {"host", "h", "over_limit", "file_rejected"},
+        {"host", "h", "file_rejected", "cloned"},
+        {"host", "h", "over_limit", "cloned"},
     };
     struct world *world = *state;
     for (size_t i = 0; i < sizeof faults / sizeof *faults; i++) {
