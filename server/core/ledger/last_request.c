@@ -1,10 +1,7 @@
 /* Predicts until when hosts keep requesting the lock for an open firing (see last_request.h). */
 #include "core/ledger/last_request.h"
 
-/* Returns when a host first declined the firing, which may be long after the planned instant if the host had to wait.
- * The time comes from the timetable's `note`, which describes only the newest recorded refusal. Returns 0 if the note
- * has no time, and the planned instant if the note concerns another firing. */
-static int64_t declined_wall_ms(const struct schedule_image *image, const struct firing_image *record)
+int64_t firing_refused_wall_ms(const struct schedule_image *image, const struct firing_image *record)
 {
     const struct refusal_note *note = &image->timetable.note;
     if (note->wall_ms == 0) {
@@ -22,7 +19,7 @@ static bool hosts_persist(const struct schedule_image *image, const struct firin
     switch (record->reason) {
     case FIRING_REASON_DECLINED:
         return schedule_has_job(image) ||
-               (slice_is_present(constraints->after) && declined_wall_ms(image, record) == 0);
+               (slice_is_present(constraints->after) && firing_refused_wall_ms(image, record) == 0);
     case FIRING_REASON_DRAINED:
     case FIRING_REASON_PREVIOUS_RUNNING:
         return schedule_has_job(image) || record->trigger != 0;
@@ -56,7 +53,7 @@ int64_t firing_last_request_wall_ms(const struct schedule_image *image, const st
                                ? record->ended_wall_ms + (int64_t)image->timetable.definition.retry_delay_ms
                                : record->planned_s * 1000;
     if (record->reason == FIRING_REASON_DECLINED && slice_is_present(image->rolling.constraints.after)) {
-        from_wall_ms = declined_wall_ms(image, record);
+        from_wall_ms = firing_refused_wall_ms(image, record);
     }
     return from_wall_ms + (int64_t)within_ms;
 }

@@ -13,4 +13,9 @@
 uint64_t firing_request_within_ms(const struct schedule_image *image, const struct firing_image *record);
 int64_t firing_last_request_wall_ms(const struct schedule_image *image, const struct firing_image *record);
 
+/* Returns when the firing was first refused or declined for its present reason, which may be long after the planned
+ * instant if the host had to wait. The time comes from the timetable's `note`, which describes only the newest recorded
+ * refusal. Returns 0 if the note has no time, and the planned instant if the note concerns another firing. */
+int64_t firing_refused_wall_ms(const struct schedule_image *image, const struct firing_image *record);
+
 #endif

@@ -1,5 +1,6 @@
 /* Finds out whether an open firing is lost (see derive.h). Hosts may stop requesting a firing long before the ledger
  * closes the firing as missed. */
+#include "base/min_max.h"
 #include "core/ledger/declarers.h"
 #include "core/ledger/last_request.h"
 #include "core/ledger/reboots.h"
@@ -10,9 +11,14 @@
  * keep requesting it until its window ends, or have declared no time limit. */
 static int64_t last_request_wall_ms(struct derivation *derivation, const struct firing_image *record)
 {
-    int64_t usual_wall_ms = firing_last_request_wall_ms(&derivation->table->draft.image, record);
+    const struct schedule_image *image = &derivation->table->draft.image;
+    int64_t usual_wall_ms = firing_last_request_wall_ms(image, record);
     if (usual_wall_ms == 0) {
         return 0;
+    }
+    /* The host was still asking when its reboot began, for example because it had waited for the job's `limit`. */
+    if (record->reason == FIRING_REASON_REBOOTING) {
+        usual_wall_ms = MAX(usual_wall_ms, firing_refused_wall_ms(image, record));
     }
     int64_t wall_ms = reboots_postpone_loss(derivation->table, record, usual_wall_ms);
     if (wall_ms == REBOOT_UNENDED_MS) {

@@ -466,3 +466,20 @@ SCENARIO(a_host_does_not_return_to_a_firing_that_min_hold_refuses_before_its_reb
     expect_text(attempts_of("backup"), "a succeeded");
     expect_json(http("GET /status"), "{'problems': [{'name': 'backup', 'code': 'cooling_down'}]}");
 }
+
+/* The host is rebooting from 03:06, when `first` ends. Until then, `scrub` has waited for the limit. */
+SCENARIO(a_firing_that_waits_for_a_limit_and_then_for_a_reboot_is_not_lost)
+{
+    struct agent *a = start("a", "limits: {heavy: 1}\n" PATCH "- {job: first, " NIGHTLY ", shell: work 6m}\n"
+                                 "- {job: dump, cron: '1 3 * * *', limit: heavy, shell: work 10m}\n"
+                                 "- {job: scrub, cron: '2 3 * * *', limit: heavy, shell: work 1s}\n"
+                                 "- {job: report, cron: '3 3 * * *', shell: work 11m}\n");
+    advance_to("03:09");
+    stay_green_for(5 * MINUTE_MS + 30 * SECOND_MS);
+    expect_firing("scrub", "03:02", "{'pending_reason': 'rebooting'}");
+    shut_down(a);
+    stay_green_for(2 * MINUTE_MS);
+    boot(a);
+    stay_green_for(2 * MINUTE_MS);
+    expect_firing("scrub", "03:02", SUCCEEDED);
+}
