@@ -338,13 +338,14 @@ struct job_status {
 /* A rolling job's state is derived from its *parts*: its participants, and plain JOB while a host uses it. The job gets
  * the worst state among the parts with the highest precedence. So a host that is drained, skips the job or is paused
  * decides the state only if no host is PRECEDENCE_COUNTED. A host with CAUSE_PARTICIPANT_DOWN, or whose failure counts
- * towards a halt, is PRECEDENCE_COUNTED even if it is drained or paused. */
+ * towards a halt, is PRECEDENCE_COUNTED even if it is drained or paused. If all hosts are drained, the best state
+ * counts instead of the worst. */
 enum precedence { PRECEDENCE_DRAINED, PRECEDENCE_SKIPPED, PRECEDENCE_PAUSED, PRECEDENCE_COUNTED };
 
 struct part_tally {
     unsigned flags;             /* the union of all parts' PART_* flags (status/derive.h); 0: no part yet */
     enum precedence precedence; /* the highest precedence of any part */
-    enum job_state state;       /* the worst state among the parts with that precedence */
+    enum job_state state;       /* the deciding state among the parts with that precedence */
 };
 
 /* How far a host's problem is its own fault. Hosts with a higher value are shown first, because they are the ones that

@@ -60,10 +60,12 @@ struct part {
     unsigned flags;
 };
 
-/* Ranks a part by its precedence, and then by how bad its state is. Higher is worse, and the result is never 0. */
+/* Ranks a part by its precedence, and then by how bad its state is. The part with the highest rank decides the job's
+ * state, and the result is never 0. Among drained parts the best state ranks highest: otherwise, draining the last host
+ * would bring back the old problem of a host that was drained earlier. */
 static inline unsigned part_severity(enum precedence precedence, enum job_state state)
 {
-    return precedence * JOB_STATES + (JOB_STATES - state);
+    return precedence * JOB_STATES + (precedence == PRECEDENCE_DRAINED ? state + 1 : JOB_STATES - state);
 }
 
 enum precedence tally_add(struct part_tally *tally, const struct lock_table *table, const struct part *part);

@@ -69,3 +69,19 @@ SCENARIO(a_firing_that_is_reported_as_lost_does_not_start_after_the_drain)
     expect_no_runs();
     expect_json(http("GET /status/scrub"), "{'state': 'failing', 'cause': {'code': 'drained'}}");
 }
+
+SCENARIO(draining_the_last_host_does_not_bring_back_the_miss_of_a_drained_one)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", window: 5m, hosts: each, on_error: continue, shell: work 1s}]";
+    agent_start("a", yaml);
+    struct agent *b = agent_start("b", yaml);
+    agent_stop(b);
+    advance_to("03:06");
+    agent_launch(b);
+    baton_ok("drain b");
+    expect_json(http("GET /status/patch"), "{'state': 'ok'}");
+    baton_ok("drain a");
+    expect_json(http("GET /status/patch"), "{'state': 'ok'}");
+    advance_by(3 * MINUTE_MS);
+    expect_json(http("GET /status/patch"), "{'state': 'no_host'}");
+}

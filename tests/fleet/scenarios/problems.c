@@ -341,14 +341,13 @@ SCENARIO(a_rerun_that_is_open_is_not_advised_again)
 
 SCENARIO(the_advice_clears_a_miss_while_all_hosts_are_drained)
 {
-    static const char yaml[] =
-        "jobs: [{job: patch, " NIGHTLY ", window: 5m, hosts: each, on_error: continue, %s shell: work 1s}]";
-    agent_start("a", format(yaml, "skip_if: 'true',"));
-    struct agent *b = agent_start("b", format(yaml, "skip_if: 'false',"));
+    struct agent *b = agent_start("b", "jobs: [{job: patch, " NIGHTLY
+                                       ", window: 5m, hosts: each, on_error: continue, shell: work 1s}]");
     agent_stop(b);
     advance_to("03:06");
-    baton_ok("drain a");
+    agent_launch(b);
     baton_ok("drain b");
+    agent_stop(b);
     expect_json(entry_of("problems", "patch"),
                 "{'next': ['baton hosts b'], 'alternative_action': {'verb': 'host rm', 'host': 'b'}}");
     agent_launch(b);
