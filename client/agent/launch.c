@@ -155,7 +155,7 @@ static bool send_grant(int channel, const struct agent *agent, const struct pend
     if (left_ms > 0) {
         firing.last_start_ms = MIN(firing.last_start_ms, agent->now.wall_ms + left_ms);
     }
-    if (pending->job->spec.window_ms != 0) {
+    if (pending->job->spec.window_ms != 0 || pending->is_trigger) {
         int64_t end_ms = firing.window_end_ms - (pending->firing.last_start_ms - firing.last_start_ms);
         handover->window_until_ms = agent->now.boot_ms + (uint64_t)MAX(end_ms - agent->now.wall_ms, 0);
     }

@@ -38,7 +38,7 @@ struct handover {
     const char *agent;                         /* only for sending: the agent's name */
     const char *owner;                         /* the user whose own crontab has the job; NULL: none */
     uint64_t margin_ms;
-    uint64_t window_until_ms; /* the end of an explicit window, on CLOCK_BOOTTIME; 0: there is none */
+    uint64_t window_until_ms; /* the end of an explicit window or a trigger's, on CLOCK_BOOTTIME; 0: none */
     bool is_stored;           /* this process resumes the turn of an earlier one, which stored the message */
     uint64_t agent_began_ms;  /* with `is_stored`: when the current agent started, on CLOCK_BOOTTIME */
     json_t *message;          /* after `handover_receive`, owns the strings and JSON values above */

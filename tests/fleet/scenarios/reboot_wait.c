@@ -48,6 +48,18 @@ SCENARIO(without_a_window_the_wait_ends_after_verify_timeout)
     expect_given_up("not rebooted within 5m, because job backup is still running");
 }
 
+/* Such a trigger is what "Next:" advises after a wait that was too short. */
+SCENARIO(without_a_window_a_trigger_waits_for_an_hour)
+{
+    start_with("verify_timeout: 5m", "- {job: backup, " NIGHTLY ", shell: work 2h}\n");
+    advance_to("03:10");
+    trigger_job("patch@a");
+    advance_to("04:09:55");
+    expect_phase("waiting_to_reboot");
+    advance_to("04:10:05");
+    expect_contains(output_of(baton("status")), "not rebooted within its window, because job backup is still running");
+}
+
 SCENARIO(the_wait_ends_with_the_window_by_the_clock_of_the_cluster)
 {
     host("a")->skew_ms = -3 * MINUTE_MS;
