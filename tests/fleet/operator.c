@@ -244,6 +244,21 @@ static bool waiver_follow(const struct finding *finding)
     return true;
 }
 
+/* A host that has lost the job without telling the cluster, as after a clone, misses every round. Status asks whether
+ * the host should have the job, and the operator deletes its timetable. Excuse: decides-unlisted. */
+static bool unlisted_follow(const struct finding *finding)
+{
+    if (strstr(finding->next, "baton firings") != finding->next) {
+        return false;
+    }
+    const struct action *look = &command_parse(finding->next)->action;
+    if (look->job == NONE || look->machine == NONE || fleet.hosts[look->machine].file->jobs[look->job].is_listed) {
+        return false;
+    }
+    operator_type("baton schedule rm %s --timetable", strrchr(finding->next, ' ') + 1);
+    return true;
+}
+
 /* If a retry is still late minutes after the repair, the agent may have dropped it. So the operator triggers the job
  * instead of running the advised `baton history`. Excuse: decides-retry. */
 static bool late_retry_follow(const struct finding *finding)
@@ -266,7 +281,7 @@ static bool alternative_follow(const struct finding *finding)
         operator_type("baton trigger %s", strrchr(finding->next, ' ') + 1);
         return true;
     }
-    if (waiver_follow(finding) || late_retry_follow(finding)) {
+    if (waiver_follow(finding) || unlisted_follow(finding) || late_retry_follow(finding)) {
         return true;
     }
     const struct action *action = &command_parse(finding->next)->action;

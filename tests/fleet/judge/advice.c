@@ -161,7 +161,7 @@ static bool job_lacks_host(const struct history *history, const struct job *job,
 }
 
 /* Whether the problem can only end when a missing host returns. Read-only advice relies on that repair, which a retired
- * host never gets. Excuse: where-to-look, clone-gone. */
+ * host never gets. Excuse: where-to-look. */
 static bool finding_awaits_host(const struct history *history, const struct finding *finding, int64_t at_ms)
 {
     int named = history_find_host(history, finding_name_shown(finding));
@@ -172,12 +172,6 @@ static bool finding_awaits_host(const struct history *history, const struct find
     const int shown = history_find_job(history, finding_name_shown(finding));
     if (shown != NONE && shown != job && job_lacks_host(history, &history->jobs[shown], at_ms)) {
         return true;
-    }
-    const char *member = strrchr(finding->next, '@');
-    named = job != NONE && member != NULL ? history_find_host(history, member + 1) : NONE;
-    if (named != NONE) { /* true if only a clone that is gone had the job on that host */
-        const struct fact *listed = &history->jobs[job].members[named].listed;
-        return spans_contain(listed->possibly, at_ms) && !spans_contain(listed->surely, at_ms);
     }
     job = strcmp(finding->state, "no_host") == 0 ? job : NONE;
     for (int host = 0; job != NONE && host < history->journal->machine_count; host++) {
