@@ -9,6 +9,7 @@ import json
 import os
 import pathlib
 import pty
+import shutil
 import subprocess
 import threading
 import time
@@ -33,6 +34,7 @@ FAILING_PERCENT = 3
 DAY_S = 86400
 ERROR = "pg_dump: error: connection to server failed: No space left on device"
 WEB = systems.REPOSITORY / "tests/web"
+TOOLS = {"/usr/bin/time": "time", "chromium": "chromium", "node": "nodejs", "npm": "npm"}  # the package of each program
 
 Figures = dict[str, float]
 
@@ -175,6 +177,9 @@ def take_turns(views: dict[str, View], fleets: dict[str, Fleet], rounds: int) ->
 
 def measure(rounds: int, against: str | None, against_baton: str | None) -> dict[str, dict[str, list[float]]]:
     STARTED.clear()  # whose logs a failure shows
+    missing = [package for program, package in TOOLS.items() if not shutil.which(program)]
+    if missing:
+        systems.output(systems.REPOSITORY / "deploy/deps.sh", *missing)
     subprocess.run([WEB / "run.sh", "--install"], check=True)
     seen: list[tuple[str, Figures]] = []
     for size in SIZES:
