@@ -50,6 +50,7 @@ def test_the_last_runs_are_kept_private_and_found_from_elsewhere() -> None:
     equal((code, output), (1, ""), "on another host")
     arguments = errors.partition(f"ssh {host} ")[2].partition("baton ")[2].splitlines()[0].split()
     equal(baton(state, *arguments)[1], "3\nhealthy\n", f"the command in {errors}")
+    equal(arguments[-1], json.loads(baton(state, "firings", schedule, "--json")[1])["firings"][0]["started_at"], "a time that no other run has")
     check("keep_output" in baton(state, "logs", schedule, "--firing", "2001-01-01")[2], "nothing is kept of that day")
     other = state / "output" / f"{schedule}@eu.d"
     other.mkdir()
