@@ -6562,20 +6562,6 @@ paths:
             application/problem+json:
               schema:
                 $ref: '#/components/schemas/Problem'
-        '404':
-          description: |-
-            There is no such job.
-
-            Codes: `not_found`.
-          headers:
-            Baton-Node:
-              $ref: '#/components/headers/Baton-Node'
-            Baton-Leader:
-              $ref: '#/components/headers/Baton-Leader'
-          content:
-            application/problem+json:
-              schema:
-                $ref: '#/components/schemas/Problem'
         '413':
           description: |-
             The body is larger than 64 KiB (batches, heartbeats and notifiers: 512 KiB). The connection is closed.
@@ -15130,7 +15116,7 @@ components:
         next:
           description: At most one command, quoted for a shell, which is safe to run once the fault is repaired. It takes one step towards
             the end of the problem, or shows what to wait for or decide. Read the status again for the step after it. The command ends
-            a pause or a drain only if that is itself the problem. A node of 1.0.0 or earlier may list several, to be run in order.
+            a pause or a drain only if that is itself the problem. An older node may list several, to be run in order.
           type: array
           items:
             type: string

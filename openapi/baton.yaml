@@ -2598,7 +2598,6 @@ paths:
         "400": {$ref: "#/components/responses/BadQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
-        "404": {$ref: "#/components/responses/NoStatus"}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "429": {$ref: "#/components/responses/TooManyFailures"}
         "503": {$ref: "#/components/responses/Unavailable"}
@@ -7567,7 +7566,7 @@ components:
           description: >-
             At most one command, quoted for a shell, which is safe to run once the fault is repaired. It takes one step towards the
             end of the problem, or shows what to wait for or decide. Read the status again for the step after it. The command ends
-            a pause or a drain only if that is itself the problem. A node of 1.0.0 or earlier may list several, to be run in order.
+            a pause or a drain only if that is itself the problem. An older node may list several, to be run in order.
           type: array
           maxItems: 8192
           items: {type: string, maxLength: 4096}

@@ -1,6 +1,7 @@
 """What an acquire or a release means when it leaves a field out, and how status shows a run without a result."""
 
 import ledger
+from clients import Reader
 from harness import check, equal, leader_and_follower, shared_cluster, unique, wait_for
 from program import Client
 
@@ -59,6 +60,24 @@ def test_a_round_without_a_result_is_not_shown_as_a_success():
     for command in ("status", "firings", "report"):
         shown = Client(node).on_terminal(command, job, columns=200)
         check("result not reported" in str(shown) and "succeeded" not in str(shown), shown)
+    (row,) = node.request("GET", f"/report?schedule={job}").json["rows"]
+    for shown in (job_status(node, job)["round"], row["last_result"]):
+        equal((shown["state"], shown["unreported"], shown["released"]), ("succeeded", True, True), repr(shown))
+
+
+def test_a_failure_that_is_reported_after_the_lock_has_its_real_duration():
+    node, job = shared_cluster().nodes[0], unique("outlived")
+    equal(node.request("PUT", f"/schedules/{job}", {"safety_margin_ms": 0}).status, 200, "the policy")
+    timetable = {"cron": ledger.daily()[0], "max_attempts": 2}
+    lock = ledger.granted(node.acquire(f"{job}@h", ttl_ms=200, timetable=timetable, constraints={"job": job}))
+    wait_for(lambda: not node.status(f"{job}@h").json["held"], "the lock to expire")
+    ledger.release(node, lock, exit_code=3)
+    (row,) = node.request("GET", f"/report?schedule={job}").json["rows"]
+    with Reader(node, f"prefix={job}&types=failed") as reader:
+        equal(node.request("POST", f"/schedules/{job}/stop", {"reason": "no retry"}).status, 200, "closing the firing")
+        (event,) = (event for event in reader.wait_kind("failed") if event.kind == "failed")
+    for shown in (row["last_result"], event.data):
+        check(shown["outlived_lock"] and shown["duration_ms"] >= 200, repr(shown))
 
 
 def test_an_unknown_keyword_is_no_occurrence():

@@ -65,6 +65,8 @@ def test_two_builds_with_different_rules_share_a_cluster():
         answer = n3.request("PUT", "/schedules/new", {})
         equal((answer.status, answer.code), (503, "not_ready"), "a command of newer rules")
         check("n1" in answer.json["detail"] or "n2" in answer.json["detail"], f"it names who is too old: {answer.body!r}")
+        answer = n3.request("PUT", "/schedules/new/timetable", {"cron": "0 3 * * *"})
+        equal((answer.status, answer.json["feature_version"]), (503, RULES + 1), "a declaration of newer rules")
         work(cluster, "mixed")
         # One after the other gets the new build.
         for node in (n1, n2):

@@ -175,6 +175,7 @@ def test_a_rolling_job_is_one_job_with_rounds() -> None:
         equal(shown["constraints"], {"hosts": "each", "parallel": 1, "pause_ms": 0, "on_error": "stop", "group": "ring", "after": []}, "keys")
         equal((shown["round"]["text"], shown["last_problem"]["round"], shown["last_problem"]["message"]), (text, text, "disk full"), "texts")
         equal(done(node.request("GET", "/status/db@h1"))["state"], "ok", "one member")
+        equal([done(node.request("GET", f"/status/db@{host}")).get("host_failed") for host in ("h1", "h2")], [None, True], "failed hosts")
         equal(page["jobs"][3]["halt"], shown["halt"], "the group's halt")
         hidden = shown["halt"] | {"host": "another-host", "job": "*"}
         equal([job["halt"] for job in done(node.request("GET", "/status", headers=web))["jobs"]], [hidden], "for another team")

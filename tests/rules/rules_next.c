@@ -1,5 +1,5 @@
 /* Simulates a future feature version 12, for a second build of batond that differs in nothing else. Version 12 has a
- * longer default margin, and setting a policy requires it; versions 1 to 11 are unchanged. tests/e2e/test_rules.py
+ * longer default margin, and setting a policy or a timetable requires it; versions 1 to 11 are unchanged. tests/e2e/test_rules.py
  * runs both builds in one cluster. This file is linked before the core library, so it replaces that library's
  * feature_version.c. */
 #include "core/model/feature_version.h"
@@ -20,6 +20,7 @@ uint32_t rules_version_needed(const struct command *command)
     case COMMAND_RULES:
         return command->rules.version;
     case COMMAND_PUT_SCHEDULE:
+    case COMMAND_PUT_TIMETABLE:
         return 12;
     case COMMAND_PUT_NODE:
         return RULES_VERSION_HOST_FACTS;
