@@ -91,14 +91,16 @@ class Site:
         return (self.home / "log").read_text().count(f"msg={message}")
 
 
-def wait_until_quiet(node: Node) -> None:
-    """The agent's requests have ended once the node uses next to no CPU time."""
-    server = systems.Server(node.process, node.http_port)
+def job_requests(node: Node) -> list[bytes]:
+    """The node's counters of requests about jobs."""
+    return re.findall(rb'^baton_http_requests_total.*route="/(?:schedules|locks|acquisitions).*', node.request("GET", "/metrics").body, re.M)
 
+
+def wait_until_quiet(node: Node) -> None:
     def is_quiet() -> bool:
-        before_s = server.cpu_s()
+        before = job_requests(node)
         time.sleep(1.5)
-        return bool(server.cpu_s() - before_s < 0.01)
+        return bool(before) and job_requests(node) == before
 
     wait_for(is_quiet, "the agent's requests end", 900)
 
