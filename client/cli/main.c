@@ -80,9 +80,11 @@ static void open_standard_files(void)
 
 int main(int argc, char **argv)
 {
+#ifdef M_MXFAST
     /* Disable glibc's fast bins. A parsed page of a list consists of thousands of small blocks, and merging them later
      * would take a quarter of the time of a long list. */
     (void)mallopt(M_MXFAST, 0);
+#endif
     open_standard_files();
     environment_trim();
     client_file_anchor_variable();
