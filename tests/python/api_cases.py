@@ -16,6 +16,7 @@ import subprocess
 import sys
 import threading
 import time
+import types
 import unittest
 import unittest.mock
 import urllib.request
@@ -225,6 +226,37 @@ class Sync(Case):
             child.stdout.readline()
             self.revoke(force=True)
             self.assertEqual(child.wait(), 76)
+
+    @unittest.mock.patch("baton_client._idle.time", types.SimpleNamespace(monotonic=lambda: 0, sleep=time.sleep))
+    @unittest.mock.patch("baton_client._connection.SHARED_FOR", 3600)
+    @unittest.mock.patch("baton_client._session.MAX_PATIENCE", 3600)
+    def test_calls_share_a_connection_until_it_is_old_but_not_with_a_forked_child(self):
+        def connection_of_a_call():
+            client.withdraw(self.name)
+            (connection,) = baton_client._idle._expiries
+            return connection
+
+        first = connection_of_a_call()
+        child = multiprocessing.get_context("fork").Process(target=lambda: self.assertIsNot(connection_of_a_call(), first))
+        child.start()
+        child.join()
+        self.assertEqual(child.exitcode, 0)
+        self.assertIs(connection_of_a_call(), first)
+        with unittest.mock.patch("baton_client._connection.SHARED_FOR", 0):
+            self.assertIsNot(connection_of_a_call(), first)
+
+    def test_the_caller_hands_a_chunked_response_to_a_thread_at_once(self):
+        from baton_client._exchange import Connection, Exchange, Message, now
+
+        connection = Connection(client._config, 0, 0, False, 1)
+        connection.sock, proxy = socket.socketpair()
+        with proxy, contextlib.closing(connection):
+            proxy.sendall(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n")
+            exchange, until = Exchange(connection, Message("GET", "/"), 0, lambda: None, False), now() + 20
+            self.assertFalse(exchange.try_without_thread(until))
+            self.assertLess(now(), until)
+            exchange.run()
+        self.assertEqual(exchange.result.body, {})
 
     def test_a_forked_child_leaves_the_lock_alone_and_can_take_its_own(self):
         with client.lock(self.name):

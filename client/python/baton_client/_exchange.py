@@ -20,7 +20,7 @@ from . import _green
 from ._connection import Connection
 from ._errors import AccessDenied, BatonError, EndpointError, InvalidArgument, Unavailable, UntrustedCertificate
 from ._resolver import NO_SUCH_HOST
-from ._wire import MAX_RESPONSE_BYTES, Reply, parse_whole, read_rest
+from ._wire import MAX_RESPONSE_BYTES, Reply, lacks_length, parse_whole, read_rest
 
 Json = dict[str, Any]
 TLS_RECORD_BYTES = 16384  # a shorter read would leave data where no selector sees it
@@ -106,6 +106,8 @@ class Exchange(threading.Thread):
                 if reply := parse_whole(self._received):
                     self.result = self._interpret(reply)
                     return True
+                if lacks_length(self._received):
+                    break
         return False
 
     def _receive_some(self) -> bool:

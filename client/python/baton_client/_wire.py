@@ -30,6 +30,12 @@ def parse_whole(received: bytes) -> Reply | None:
     return Reply(int(status[1]), headers, data, "close" in headers.get("connection", ""))
 
 
+def lacks_length(received: bytes) -> bool:
+    """Whether the head is complete and has no Content-Length, as from some proxies. More data can't help `parse_whole` then."""
+    head, separator, _ = received.partition(b"\r\n\r\n")
+    return bool(separator) and b"\r\ncontent-length:" not in head.lower()
+
+
 class _Source(io.RawIOBase):
     """Stands in for the socket, and yields the received bytes first."""
 
