@@ -8,11 +8,14 @@ import time
 import ledger
 import marks
 from call import Driver
+from certificates import Issuer
+from client_setups import Balancer
 from clients import wait_waiting
 from fixtures import FaultyProxy, closed_url, outcomes, runs, shared_node, url, without_margin
 from harness import Cluster, check, equal, unique, wait_for
 from scenarios import holders, rejected, unreachable, write
 from strangers import RESPONSES, WebServer
+from test_client_tls import https_node
 from test_tokens import TokenFile
 
 
@@ -291,3 +294,33 @@ def test_a_half_written_token_file_keeps_the_last_token(driver: Driver) -> None:
         pathlib.Path(token_file).unlink()
         call.finish()
         equal((outcomes(node, "job")[0], call.logged("warning", "error")), ("succeeded", []), "the outcome and warnings")
+
+
+@marks.takes(2)
+def test_a_call_survives_the_failure_of_a_kept_connection(driver: Driver) -> None:
+    for fault in ("reset", "hang"):
+        node, name = shared_node(), unique("job")
+        with FaultyProxy(node) as proxy:
+            call = driver.start(proxy.url, name, batch=1)
+            call.wait("batch")
+            proxy.fault = fault
+            call.send(do="continue")
+            wait_for(lambda proxy=proxy: b"POST " in proxy.discarded, "the acquire")
+            proxy.fault = None
+            call.finish()
+        equal(outcomes(node, name), ["succeeded"], f"the runs after a {fault}")
+
+
+def test_a_changed_ca_file_gets_a_new_connection(driver: Driver) -> None:
+    issuer = Issuer("cluster CA")
+    node = https_node(issuer.issue()).start().wait_ready()
+    with Balancer([node.http_port]) as proxy:
+        call = driver.start(f"https://127.0.0.1:{proxy.port}", "job", ca_file=str(issuer.certificate), batch=1)
+        equal(call.wait("batch")["ran"], 1, f"the jobs that ran in {call}")
+        connections = proxy.connections
+        issuer.certificate.write_bytes(issuer.certificate.read_bytes() + Issuer("next CA").certificate.read_bytes())
+        call.send(do="continue")
+        call.wait("started")
+        check(proxy.connections > connections, "the call used a connection that was verified with the old file")
+        call.finish()
+    node.kill()

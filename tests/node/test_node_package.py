@@ -10,6 +10,7 @@ import ledger
 import marks
 import suite
 from certificates import Issuer
+from client_setups import Balancer
 from contention import contend
 from fixtures import outcomes, runs, shared_node, url
 from fleet import skewed_clock
@@ -134,6 +135,22 @@ def test_exits_bundles_and_permissions():
     with_frameworks(project)
     output = shell(project, "timeout 200 node process.test.cjs", BATON_ENDPOINT=url(shared_node()), JOB_PREFIX=unique("job") + "-")
     check("fail 0" in output, output)
+
+
+SKIPS_TEN_SECONDS = """
+const baton = new (require(process.env.PACKAGE).Baton)();
+const read = process.hrtime.bigint;
+baton.withdraw("unknown").then(() => {
+    process.hrtime.bigint = () => read() + 10_000_000_000n;
+    return baton.withdraw("unknown");
+});
+"""
+
+
+def test_a_new_call_does_not_use_an_old_connection():
+    with Balancer([shared_node().http_port]) as proxy:
+        shell(new_project(), 'node -e "$SCRIPT"', SCRIPT=SKIPS_TEN_SECONDS, PACKAGE=str(PACKAGE), BATON_ENDPOINT=proxy.url)
+    check(proxy.connections >= 2, "both calls used one connection")
 
 
 def test_the_worker_has_the_current_sources():
