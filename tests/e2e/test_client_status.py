@@ -1,10 +1,10 @@
 """`baton status`, `next`, `hosts` and `drain` against real nodes."""
 
 import json
-import re
 import time
 
 import ledger
+from client_setups import Balancer
 from crowd import Crowd
 from harness import Cluster, Node, check, equal, leader_and_follower, unique
 from program import OK, REFUSED, USAGE, Client, columns_of, without_colour
@@ -57,9 +57,6 @@ def test_status_names_problems_with_their_output() -> None:
 
 
 def test_the_views_have_each_job_of_several_pages_once() -> None:
-    def log_entries() -> int:
-        return int(re.findall(r"\nbaton_raft_commit_index (\d+)", node.request("GET", "/metrics").body.decode())[0])
-
     ids = [f"job-{number:04}" for number in range(1100)]
     with Cluster(1).start() as cluster:
         node = cluster.leader()
@@ -78,10 +75,18 @@ def test_the_views_have_each_job_of_several_pages_once() -> None:
         equal([job["id"] for job in document["jobs"]], ids, "the document's jobs")
         check("and 1050 more jobs with problems" in client.on_terminal("status", codes=(REFUSED,)), "a terminal gets 50")
 
-        before = log_entries()
         summary = json.loads(client.done("history", "--since", "1d", "--json"))
         equal([(job["id"], job["problems"]) for job in summary["jobs"]], [(job, 1) for job in ids], "the summary")
-        check(log_entries() - before < len(ids), "the summary doesn't cost a log entry for each job")
+
+
+def test_the_summary_of_history_reads_no_stale_copy() -> None:
+    """Any request may reach a node that lags, or that has just restarted and is still replaying its log."""
+    leader, _ = leader_and_follower()
+    job = unique("job")
+    ledger.release(leader, ledger.granted(leader.acquire(job)))
+    with Balancer([leader.http_port]) as balancer:
+        check(job in Client(BATON_ENDPOINT=balancer.url).done("history", "--since", "1d"), "the summary has the job")
+    check(b"consistency=stale" not in balancer.requests, "all reads are linearizable")
 
 
 def test_status_warns_of_a_job_that_no_host_can_start() -> None:

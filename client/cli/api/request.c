@@ -8,7 +8,6 @@
 #include "base/format/explain.h"
 #include "cli/api/actor.h"
 #include "cli/api/suggest.h"
-#include "lib/client.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
 
@@ -156,32 +155,10 @@ json_t *request_fetch(struct request *request, const char *method, char *path, c
     return answer;
 }
 
-/* Reads `path` from the own copy of the node that has sent the last response. Returns false if that node has failed or
- * another one has responded, since its copy may be older. A 404 leaves `*response` NULL. */
-static bool read_locally(struct baton *client, const char *path, json_t **response)
-{
-    char *local_path = request_query(request_path(path, "", ""), "consistency", "stale");
-    struct baton_call call = {.method = "GET", .path = local_path, .is_one_round = true};
-    struct baton_result result;
-    size_t endpoint = client->current;
-    bool is_found = baton_call(client, &call, response, &result) == BATON_OK;
-    bool is_usable = client->current == endpoint && (is_found || request_is_not_found(&result));
-    if (!is_found || !is_usable) {
-        json_decref(*response);
-        *response = NULL;
-    }
-    free(local_path);
-    return is_usable;
-}
-
 json_t *request_try(struct request *request, const char *method, char *path)
 {
     struct baton_call call = {.method = method, .path = path, .may_repeat = true};
-    bool is_local = request->reads_locally && strcmp(method, "GET") == 0;
-    json_t *response = NULL;
-    if (request->code == 0 && !(is_local && read_locally(request->client, path, &response))) {
-        response = request_find(request, &call);
-    }
+    json_t *response = request->code == 0 ? request_find(request, &call) : NULL;
     free(path);
     return response;
 }

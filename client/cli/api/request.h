@@ -31,9 +31,6 @@ struct request {
     int code;       /* the exit code of the first failure; 0 while there is none */
     bool names_job; /* the first argument is a job; if it is unknown, the error suggests similar names */
     bool has_begun; /* JSON output has begun, so an error response can't be printed as JSON too */
-    /* Set this after a first read, for a long series of reads. `request_try` then asks the same node for its own copy,
-     * which is at least as new as that first response. An ordinary read costs the cluster a log entry. */
-    bool reads_locally;
     /* The values of --actor and --reason. Both are NULL unless `records_actor` is set. */
     const char *actor;
     const char *reason;

@@ -113,7 +113,6 @@ void history_summary(struct request *request, int64_t since_ms)
     held_listing_open(&summaries, request, &layout);
     struct pages pages;
     (void)collection_list(&pages, request, &collection_jobs, NULL, NULL);
-    request->reads_locally = true;
     for (const json_t *job; request->code == 0 && (job = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
         json_t *rows = json_array();
         history_add_firings(request, result_string(job, "id"), job,
