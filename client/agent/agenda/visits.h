@@ -2,8 +2,8 @@
  * concerns one. The loop therefore *visits* a job only when its timer has expired, or when it was *touched*. Whoever
  * changes a job's state or one of its firings outside a visit must touch the job.
  *
- * Jobs are numbered as in `agent->job_states`. Those from `job_count` on, which are no longer
- * configured, are always visited. */
+ * Jobs are numbered as in `agent->job_states`. Those from `job_count` on, which are no longer configured, are always
+ * visited. */
 #ifndef BATON_AGENT_VISITS_H
 #define BATON_AGENT_VISITS_H
 

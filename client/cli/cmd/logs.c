@@ -167,7 +167,7 @@ static void print_location(const struct search *search, const json_t *firing)
     } else {
         command_complain("%s ran on %s (%s):", search->job, host, result_string(firing, "state"));
     }
-    /* A planned time also works while the cluster is unreachable. But a trigger can share its second with other runs. */
+    /* A planned time also works while the cluster is unreachable. But a trigger may share its second with others. */
     bool is_planned = logs_time_match(&search->time, firing) == MATCH_PLANNED &&
                       !firing_name_is_trigger(result_string(firing, "occurrence"));
     char command[3 * BATON_NAME_MAX];

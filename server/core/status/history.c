@@ -408,7 +408,8 @@ static void history_set_problem(struct job_history *history, const struct deriva
 }
 
 /* Returns the time of a firing's problem, if a success that makes up for the firing began within its window.
- * Status may have shown the problem before that repair. Dated by the end of the window, it would later look like a new problem. */
+ * Status may have shown the problem before that repair. Dated by the end of the window, it would later look like a
+ * new problem. */
 static int64_t repaired_problem_wall_ms(const struct firing_image *record)
 {
     return record->attempts > 0 && record->ended_wall_ms != 0 ? record->ended_wall_ms : record->planned_s * 1000;
