@@ -28,6 +28,18 @@ static int64_t last_request_wall_ms(struct derivation *derivation, const struct 
     return wall_ms;
 }
 
+/* Returns when the job's explicit window ends for its agents. A record keeps the window with which it was opened, but
+ * agents apply a shorter one at once. A host that still has another definition may wait for longer. */
+static int64_t agents_window_end_ms(const struct lock_table *table, const struct firing_image *record)
+{
+    const struct schedule_image *image = &table->draft.image;
+    int64_t planned_ms = (record->planned_s + 1) * 1000; /* rounded up, because a trigger's time has a fraction */
+    int64_t end_ms = planned_ms + (int64_t)image->timetable.definition.window_ms;
+    struct slice conflicts[LIMIT_DECLARERS];
+    bool is_shortened = end_ms < record->window_end_ms && timetable_conflicts(table, image, conflicts) == 0;
+    return is_shortened ? end_ms : record->window_end_ms;
+}
+
 int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_image *record)
 {
     const struct schedule_image *image = &derivation->table->draft.image;
@@ -39,7 +51,7 @@ int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_i
     }
     int64_t last_wall_ms = record->window_end_ms;
     if (image->timetable.definition.window_ms != 0) { /* a run must be able to finish within an explicit window */
-        last_wall_ms -= (int64_t)image->timetable.info.estimate_ms;
+        last_wall_ms = agents_window_end_ms(derivation->table, record) - (int64_t)image->timetable.info.estimate_ms;
     }
     int64_t request_wall_ms = last_request_wall_ms(derivation, record);
     last_wall_ms = request_wall_ms != 0 && request_wall_ms < last_wall_ms ? request_wall_ms : last_wall_ms;

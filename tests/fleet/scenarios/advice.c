@@ -546,3 +546,9 @@ SCENARIO(a_firing_keeps_its_window_if_a_shorter_one_is_taken_back)
     advance_to("03:36");
     expect_runs("trim 03:00 on a at 03:35");
 }
+
+SCENARIO(a_waiting_firing_is_lost_when_a_shortened_window_ends)
+{
+    json_int_t token = restart_while_waiting("window: 2h,", "window: 20m,");
+    expect_only_the_advised_run(token, "trigger trim");
+}
