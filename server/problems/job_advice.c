@@ -29,23 +29,22 @@ static const struct rule *rule_find(const struct job_status *job)
     return NULL;
 }
 
-/* The parent that the job's advice is about, or NULL. */
-static const struct blocking_parent *find_parent(const struct job_status *job)
+static bool advice_is_about_parent(const struct job_status *job)
 {
     const struct rule *rule = rule_find(job);
-    return rule != NULL && rule->applies == job_waits_for_parent ? &job->cause.parent : NULL;
+    return rule != NULL && rule->applies == job_waits_for_parent;
 }
 
 struct hold job_find_hold(const struct job_status *job)
 {
-    return hold_find(job, job_find_runner(job), find_parent(job));
+    return hold_find(job, job_find_runner(job), advice_is_about_parent(job) ? &job->cause.parent : NULL);
 }
 
 /* Describes what the rule's trigger would start: a parent, a host that holds the others back, or the job itself. */
 static struct trigger_target find_target(const struct job_status *job)
 {
-    const struct blocking_parent *parent = find_parent(job);
-    if (parent != NULL) {
+    if (advice_is_about_parent(job)) {
+        const struct blocking_parent *parent = &job->cause.parent;
         return (struct trigger_target){parent->id, .pending = parent->pending, .may_still_run = parent->may_still_run};
     }
     const struct retry_facts *host = job_find_blocking_host(job);
