@@ -18,6 +18,8 @@ if [ -z "$first" ] || [ "$first" != "$(summary --verbose)" ]; then
 fi
 # Among the other events, a command rarely hangs for long enough to overrun.
 "$program" --from 17 --seeds 2 --hours 24 --hosts 2 --jobs 8 --nodes 1 --event 'command hangs' "$@" || exit
+# Likewise, an outage rarely covers the start of a firing that stays open.
+"$program" --from 1 --hours 8 --hosts 2 --jobs 8 --nodes 1 --event 'nodes killed' "$@" || exit
 # The first seeds have few reboots of hosts with nodes.
 "$program" --from 4 --patching "$@" || exit
 # They may never draw the commands that only read.
