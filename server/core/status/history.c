@@ -415,24 +415,40 @@ static int64_t repaired_problem_wall_ms(const struct firing_image *record)
     return record->attempts > 0 && record->ended_wall_ms != 0 ? record->ended_wall_ms : record->planned_s * 1000;
 }
 
+/* Whether `success` is a trigger that started after the problem arose at `wall_ms`, or if the problem's firing never
+ * started, after its planned time. */
+static bool trigger_makes_up(const struct firing_image *success, const struct firing_image *problem, int64_t wall_ms)
+{
+    int64_t owed_wall_ms = problem->attempts == 0 ? problem->planned_s * 1000 : wall_ms;
+    return success->trigger != 0 && success->rerun_of_s == 0 && success->started_wall_ms > owed_wall_ms;
+}
+
+/* Whether the newest success before the problem at `position` is a trigger that had to wait, and has made up for the
+ * problem within its window. */
+static bool is_repaired_by_earlier_trigger(struct schedule_draft *draft, size_t position, int64_t wall_ms)
+{
+    for (size_t i = position + 1; ledger_reach(draft, i); i++) {
+        const struct firing_image *problem = &draft->firings[position];
+        const struct firing_image *older = &draft->firings[i];
+        if (older->state == FIRING_SUCCEEDED) {
+            return trigger_makes_up(older, problem, wall_ms) && older->started_wall_ms < problem->window_end_ms;
+        }
+    }
+    return false;
+}
+
 /* Adds a successful record to `history`. The ledger is read from newest to oldest, so any problems counted so far
- * belong to newer firings, and normally remain. The exception is a trigger that had to wait: if it started after the
- * newest problem arose (for a firing that never started, after its planned time), its success clears the problems. */
+ * belong to newer firings, and normally remain. The exception is a trigger that had to wait, and makes up for the
+ * newest problem. */
 static void history_add_success(struct job_history *history, const struct firing_image *record)
 {
     if (!history->has_finished && !record->is_unreported && record->ended_wall_ms > record->started_wall_ms) {
         history->success_ms = MAX(record->outlived_ms, (uint64_t)(record->ended_wall_ms - record->started_wall_ms));
     }
-    bool stands_in = record->trigger != 0 && record->rerun_of_s == 0;
-    const struct firing_image *problem = &history->problem.view.record;
-    int64_t owed_wall_ms = problem->attempts == 0 ? problem->planned_s * 1000 : history->problem_wall_ms;
-    bool makes_up = history->problem_wall_ms != 0 && stands_in && record->started_wall_ms > owed_wall_ms;
-    if (history->problem_wall_ms == 0 || makes_up) {
+    if (history->problem_wall_ms == 0 ||
+        trigger_makes_up(record, &history->problem.view.record, history->problem_wall_ms)) {
         history->n_problems = 0;
         history->since_wall_ms = record->ended_wall_ms;
-    }
-    if (makes_up && record->started_wall_ms < problem->window_end_ms) {
-        history->problem_wall_ms = repaired_problem_wall_ms(problem);
     }
     history->has_finished = true;
 }
@@ -484,7 +500,8 @@ static struct job_history history_of_ledger(struct derivation *derivation)
             history_add_success(&history, record);
             repair_wall_ms = MIN(repair_wall_ms, record->started_wall_ms);
         } else if (judged.verdict == VERDICT_PROBLEM) {
-            if (repair_wall_ms < record->window_end_ms) {
+            if (repair_wall_ms < record->window_end_ms ||
+                (history.problem_wall_ms == 0 && is_repaired_by_earlier_trigger(draft, i, judged.wall_ms))) {
                 judged.wall_ms = repaired_problem_wall_ms(record);
             }
             if (history.problem_wall_ms == 0 || is_hidden_by_rerun(&history, record)) {

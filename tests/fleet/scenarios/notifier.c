@@ -304,6 +304,22 @@ SCENARIO(a_miss_that_an_earlier_trigger_has_made_up_for_is_not_announced)
     expect_lacks(webhook_changes(), "upload");
 }
 
+/* The trigger blocks the firing of 03:00, and makes up for it. That firing is closed at 04:00, when the next one runs. */
+SCENARIO(a_miss_that_an_earlier_trigger_has_made_up_for_is_not_announced_again_after_the_next_success)
+{
+    struct agent *agent = agent_start("a", "jobs: [{job: upload, cron: '0 * * * *', shell: work 1s}]");
+    agent_stop(agent);
+    const char *trigger = trigger_job("upload");
+    advance_to("03:00:05");
+    json_int_t token = peer_acquire("upload", format("'occurrence': '%s'", trigger));
+    agent_launch(agent);
+    baton_start("alerts", NOTIFY);
+    advance_to("03:10");
+    peer_release("upload", token, "succeeded");
+    advance_to("04:30");
+    expect_text(webhook_changes(), "upload failing, upload ok");
+}
+
 /* A halt by a host that is down leaves no record, so the job's `last_problem` is still the earlier failure. */
 SCENARIO(a_halt_that_is_over_is_not_blamed_on_an_earlier_failure)
 {
