@@ -110,7 +110,7 @@ struct blocking_parent {
     bool is_rolling;
     bool is_hidden;     /* the permit does not cover the job, so the following fields are not set */
     bool has_problem;   /* a problem of its own, even if a pause hides it */
-    bool has_round;     /* the job is rolling, and its newest round is the one that the child depends on */
+    bool has_round;     /* the job is rolling, and `--remaining` would continue the round that the child needs */
     bool may_still_run; /* see job_may_still_run */
     struct pending_run pending;
     struct freeze_view hold; /* the drain or else the pause that keeps the job from succeeding */

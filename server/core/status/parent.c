@@ -20,6 +20,25 @@ static int64_t newest_round_s(const struct lock_table *table, struct slice job)
     return instant_s;
 }
 
+/* Whether one of at most STEP_SCHEDULES participants has rerun an older firing since the round at `instant_s`. Such a
+ * success doesn't count for the round, but `trigger --remaining` would leave that host out. */
+static bool round_is_followed_by_rerun(struct lock_table *table, struct slice job, int64_t instant_s)
+{
+    struct schedule_draft *draft = &table->other;
+    struct pool_cursor at = pool_seek(table, pool_of(POOL_UNDRAINED, job), 0);
+    const struct pool_mark *mark;
+    for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
+        schedule_unpack(table_schedule_at(table, mark->entry->slot), draft);
+        for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= instant_s; i++) {
+            const struct firing_image *record = &draft->firings[i];
+            if (record->state == FIRING_SUCCEEDED && record->rerun_of_s != 0 && record->rerun_of_s < instant_s) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static bool job_holds_lock(struct lock_table *table, struct slice job)
 {
     const struct table_handle *plain = table_find(table, job);
@@ -95,7 +114,8 @@ static struct blocking_parent parent_describe(struct lock_table *table, const st
         return job;
     }
     job.has_problem = job_has_problem(table, id, search->now);
-    job.has_round = job.is_rolling && newest_round_s(table, id) == instant_s;
+    job.has_round =
+        job.is_rolling && newest_round_s(table, id) == instant_s && !round_is_followed_by_rerun(table, id, instant_s);
     job.may_still_run = table_open_draft(table, id) != NULL && job_may_still_run(table);
     job.pending = job_find_pending_run(&(struct derivation){.table = table, .now = search->now}, &job);
     job.pending.is_running = job_holds_lock(table, id);

@@ -280,3 +280,19 @@ SCENARIO(each_parent_and_then_the_child_gets_a_step_of_its_own)
     take_step("diff", "trigger diff");
     baton_ok("status");
 }
+
+/* `--remaining` would start nothing, because the host has succeeded since the round of 04:00. */
+SCENARIO(a_parent_whose_older_round_was_rerun_gets_a_whole_trigger)
+{
+    agent_start("a", "jobs: [{job: dump, cron: '0 * * * *', hosts: each, window: 10m, shell: work 1s},"
+                     "       {job: copy, cron: '30 4 * * *', after: dump, window: 10m, shell: work 1s}]");
+    advance_to("03:50");
+    baton_ok("pause dump --for 25m");
+    advance_to("04:20");
+    baton_ok("trigger dump --firing 2027-03-01T03:00:00Z");
+    advance_to("04:45");
+    expect_json(http("GET /status/copy"), "{'next_commands': ['baton trigger dump']}");
+    baton_ok("trigger dump --wait");
+    baton_ok("trigger copy --wait");
+    baton_ok("status");
+}
