@@ -142,19 +142,32 @@ enum outcome_code parents_judge(struct lock_table *table, const struct parent_qu
     return code;
 }
 
-/* ---- paused parents, without a request ---- */
+/* ---- missed and paused parents, without a request ---- */
 
-/* Whether the ledger in `draft` shows that a pause has kept its last firing at or before `at_s` from running. */
-static bool ledger_shows_pause(struct schedule_draft *draft, int64_t at_s)
+/* Returns the record of the last planned firing at or before `at_s` if it has this verdict, and otherwise NULL. */
+static const struct firing_image *ledger_find_last(struct schedule_draft *draft, int64_t at_s,
+                                                   enum parent_verdict verdict)
 {
     for (size_t i = 0; ledger_reach(draft, i); i++) {
         const struct firing_image *record = &draft->firings[i];
         if (record->trigger == 0 && !record->is_unplanned && record->first_s <= at_s) {
             const struct verdict_query query = {.instant_s = record->planned_s < at_s ? record->planned_s : at_s};
-            return verdict_on_firing(draft, &query) == PARENT_FROZEN;
+            return verdict_on_firing(draft, &query) == verdict ? record : NULL;
         }
     }
-    return false;
+    return NULL;
+}
+
+bool parent_has_missed(struct lock_table *table, struct slice job, int64_t at_s)
+{
+    const struct table_handle *handle = table_find(table, planning_schedule(table, job));
+    if (handle == NULL) {
+        return false;
+    }
+    schedule_unpack(table_schedule(table, handle), &table->other);
+    const struct firing_image *record = ledger_find_last(&table->other, at_s, PARENT_PENDING);
+    return record != NULL && record->state == FIRING_MISSED && !record->is_excused &&
+           record->reason != FIRING_REASON_DRAINED;
 }
 
 /* Whether a pause keeps `job` from running for a child's firing at `at_s`. The pause must cover the whole job or one of
@@ -171,7 +184,7 @@ static bool is_held_by_pause(struct lock_table *table, struct slice job, int64_t
     }
     --*budget;
     schedule_unpack(table_schedule_at(table, table_find(table, id)->slot), &table->other);
-    if (plan.next_s > at_s && !ledger_shows_pause(&table->other, at_s)) {
+    if (plan.next_s > at_s && ledger_find_last(&table->other, at_s, PARENT_FROZEN) == NULL) {
         return false;
     }
     bool is_held = freeze_began_before(freezes_find_over(table, job), at_s * 1000);

@@ -32,4 +32,8 @@ enum outcome_code parents_judge(struct lock_table *table, const struct parent_qu
  * `at_s`, or an absent slice. It serves the tick, which has no `struct parent_facts`. Overwrites `table->other`. */
 struct slice parents_find_paused(struct lock_table *table, int64_t at_s);
 
+/* Whether the last firing of `job` at or before `at_s` was missed without an excuse, and nothing has made up for it.
+ * Of a rolling job, only the first participant is read, which bounds the cost. Overwrites `table->other`. */
+bool parent_has_missed(struct lock_table *table, struct slice job, int64_t at_s);
+
 #endif

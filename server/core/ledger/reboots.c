@@ -3,6 +3,7 @@
 
 #include "base/min_max.h"
 #include "core/ledger/last_request.h"
+#include "core/ledger/parents.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
 #include "core/store/fleet.h"
@@ -227,8 +228,23 @@ static bool ancestor_has_fault(struct lock_table *table, struct slice id, int64_
     return false;
 }
 
+/* A parent's miss still counts after the fault that caused it has been repaired. */
+static bool waits_for_missed_parent(struct lock_table *table, const struct firing_image *record)
+{
+    if (table->numbers.rules_version < RULES_VERSION_MISSED_PARENTS || record->reason != FIRING_REASON_DEPENDENCY) {
+        return false;
+    }
+    struct slice after = constraints_in_force(table, table->draft.image.id).after;
+    for (struct slice parent; lines_next(&after, &parent);) {
+        if (parent_has_missed(table, parent, record->planned_s)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Whether a fault explains the miss regardless of reboots: the schedule itself is absent, or the participants or
- * parents that the firing waits for are absent or have failed. Always false before feature version 8. */
+ * parents that the firing waits for are absent, have failed or have missed their firing. Always false before feature version 8. */
 static bool fault_explains_miss(struct lock_table *table, const struct firing_image *record)
 {
     if (table->numbers.rules_version < RULES_VERSION_FAULTS_FIRST) {
@@ -236,7 +252,7 @@ static bool fault_explains_miss(struct lock_table *table, const struct firing_im
     }
     const struct schedule_image *image = &table->draft.image;
     int64_t since_ms = MIN(table->numbers.wall_ms, record->window_end_ms) - RETURN_MS;
-    return schedule_is_absent(table, image->id, since_ms) ||
+    return schedule_is_absent(table, image->id, since_ms) || waits_for_missed_parent(table, record) ||
            (record->reason == FIRING_REASON_STAGE && job_has_fault(table, schedule_job(image), since_ms)) ||
            (record->reason == FIRING_REASON_DEPENDENCY && ancestor_has_fault(table, image->id, since_ms, GENERATIONS));
 }

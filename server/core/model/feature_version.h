@@ -191,6 +191,8 @@
 #define RULES_VERSION_LATER_PAUSES       11u
 /* An acquire with `start_within_ms` is refused a firing if the job was triggered after that firing's window. */
 #define RULES_VERSION_REPLACED_FIRINGS   11u
+/* A reboot does not excuse the miss of a firing whose parent was missed without an excuse. */
+#define RULES_VERSION_MISSED_PARENTS     11u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -483,3 +483,13 @@ SCENARIO(a_firing_that_waits_for_a_limit_and_then_for_a_reboot_is_not_lost)
     stay_green_for(2 * MINUTE_MS);
     expect_firing("scrub", "03:02", SUCCEEDED);
 }
+
+SCENARIO(a_reboot_does_not_excuse_a_miss_that_a_missed_parent_explains)
+{
+    struct agent *a =
+        start("a", PATCH "- {job: dump, cron: '0 * * * *', window: 20m, only_if: 'false', shell: work 1s}\n"
+                         "- {job: upload, cron: '0 * * * *', after: dump, shell: work 1s}\n");
+    reboot_until(a, "03:03");
+    advance_to("04:01");
+    expect_firing("upload", "03:00", "{'state': 'missed', 'reason': 'dependency'}");
+}
