@@ -100,7 +100,7 @@ static int64_t finding_find_news(const struct history *history, const struct fin
 /* ---- what is left to wait for or decide ---- */
 
 /* Returns when a run of the job or of an ancestor is under way, or is due and going to start, or a trigger can
- * still start. Status gets 2 minutes to show each result. Excuse: run-pending. */
+ * still start, or a firing waits behind another run. Status gets 2 minutes to show each result. Excuse: run-pending. */
 static struct spans job_find_pending(const struct history *history, int index)
 {
     struct spans pending = {0};
@@ -115,9 +115,13 @@ static struct spans job_find_pending(const struct history *history, int index)
     }
     for (const struct firing *firing = job->firings; firing < job->firings + job->firing_count; firing++) {
         const int64_t until_ms = spec_has_window(firing->spec) ? firing_find_last_start(firing) : firing->closes_ms;
-        for (const struct turn *turn = firing->turns; turn < firing->turns + MACHINES_MAX; turn++) {
-            if (firing->id.trigger != 0 && turn->is_possible && turn->attempts == 0) {
-                spans_add(history->arena, &pending, firing->due_ms, time_min(until_ms, turn->cancelled_ms) + GRACE_MS);
+        for (int i = 0; i < MACHINES_MAX; i++) {
+            if (firing->turns[i].is_possible && firing->turns[i].attempts == 0) {
+                const int64_t end_ms = time_min(until_ms, firing->turns[i].cancelled_ms);
+                const struct spans waiting = firing->id.trigger != 0
+                                                 ? spans_make(history->arena, firing->due_ms, end_ms)
+                                                 : turn_find_queued(history, firing, i, end_ms);
+                pending = spans_unite(history->arena, pending, spans_prolong(history->arena, waiting, GRACE_MS));
             }
         }
     }

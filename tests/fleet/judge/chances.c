@@ -113,8 +113,7 @@ static bool firing_may_be_skipped(const struct history *history, const struct fi
     return false;
 }
 
-/* Whether the service was down for as long as the firing was on time. */
-static bool firing_is_due_in_outage(const struct history *history, const struct firing *firing)
+bool firing_is_due_in_outage(const struct history *history, const struct firing *firing)
 {
     return !spans_touch(history->service, firing->due_ms - EDGE_MS, firing->due_ms + spec_find_on_time(firing->spec));
 }
@@ -278,6 +277,18 @@ static struct spans job_find_busy(const struct history *history, int index, int 
         busy = spans_unite(arena, busy, job_find_busy(history, job->versions[0].spec->parents[i], NONE, period));
     }
     return busy;
+}
+
+struct spans turn_find_queued(const struct history *history, const struct firing *firing, int turn, int64_t until_ms)
+{
+    struct spans queued = {0};
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        if (turn_has_machine(history, firing, turn, i)) {
+            const struct span waiting = {firing->due_ms, time_min(until_ms, firing_find_patience(history, firing, i))};
+            queued = spans_unite(history->arena, queued, job_find_busy(history, firing->job, i, waiting));
+        }
+    }
+    return queued;
 }
 
 bool turn_is_crowded_out(const struct history *history, const struct firing *firing, int turn)

@@ -39,6 +39,9 @@ int64_t turn_find_pause_end(const struct history *history, const struct firing *
 /* Whether the firing came due in a pause that lasted for as long as hosts wait for the firing. */
 bool turn_is_skipped_by_pause(const struct history *history, const struct firing *firing, int turn);
 
+/* Whether the service was down for as long as the firing was on time. */
+bool firing_is_due_in_outage(const struct history *history, const struct firing *firing);
+
 /* Returns until when the machine must keep waiting to start the firing, according to the job's keys. */
 int64_t firing_find_patience(const struct history *history, const struct firing *firing, int machine);
 
@@ -60,6 +63,9 @@ bool turn_is_left_out_by(const struct history *history, const struct firing *fir
 
 /* Whether a pause, a drain or a skip possibly excludes a machine of the turn at `at_ms`. */
 bool turn_is_left_out(const struct history *history, const struct firing *firing, int turn, int64_t at_ms);
+
+/* Returns when, before `until_ms`, a machine has to wait for the turn, and another run keeps it from starting. */
+struct spans turn_find_queued(const struct history *history, const struct firing *firing, int turn, int64_t until_ms);
 
 /* Whether other runs, including those of the job's parents, never left the waiting turn 2 free minutes in which to
  * start. */

@@ -166,8 +166,10 @@ static int64_t turn_find_abandonment(const struct history *history, const struct
         unsigned waits = HOLD_BIT(HOLD_HALT) | HOLD_BIT(HOLD_GROUP) | HOLD_BIT(HOLD_OWN_REBOOT);
         may_wait |= holds_find_first(holds, waits, firing->due_ms) <= asked_ms;
     }
-    int64_t at_ms =
-        may_wait ? turn_find_chance(history, firing, turn, false).at_ms : firing->due_ms + spec_find_on_time(spec);
+    const int64_t on_time_ms = firing_is_due_in_outage(history, firing)
+                                   ? spans_advance(history->service, firing->due_ms, spec_find_on_time(spec))
+                                   : firing->due_ms + spec_find_on_time(spec);
+    int64_t at_ms = may_wait ? turn_find_chance(history, firing, turn, false).at_ms : on_time_ms;
     if (spec->wait_ms > 0) {
         at_ms = time_max(at_ms, firing->due_ms + spec_find_on_time(spec));
     }

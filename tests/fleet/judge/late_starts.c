@@ -114,7 +114,7 @@ static int64_t grant_find_earliest(const struct job *job, const struct grant *gr
 }
 
 /* Checks that a restart revives no firing. An agent that could have started a firing for 2 minutes, and did not, has
- * given it up. Excuse: misfire-run. */
+ * given it up. A clock that is set forward again makes the firing come due anew. Excuse: misfire-run, wrong-clock. */
 static void grant_judge_restart(const struct verdict *verdict, const struct grant *grant)
 {
     const struct history *history = verdict->history;
@@ -124,6 +124,7 @@ static void grant_judge_restart(const struct verdict *verdict, const struct gran
         machine_find_chance(history, firing, run->machine, grant_find_earliest(&history->jobs[run->job], grant));
     if (given_up_ms < run->granted_ms &&
         !spans_cover(history->machines[run->machine].alive, given_up_ms, run->granted_ms) &&
+        !spans_touch(history->machines[run->machine].mistimed, run->granted_ms - GRACE_MS, run->granted_ms) &&
         !(firing->spec->runs_misfire && firing->id.trigger == 0)) {
         struct breach breach = breach_make_for_grant("1.restart-revives-firing", grant, firing->due_ms);
         char given_up[TIME_BYTES];

@@ -124,13 +124,22 @@ static bool firing_explains_alert(const struct history *history, const struct re
     return false;
 }
 
-/* Excuse: unsettled. */
+/* Whether the job's files have differed since the oldest firing that a new alert can be about. That firing is not
+ * always the newest one, because a firing without a window is missed when the next one is due. Excuse: unsettled. */
+static bool job_was_unsettled(const struct history *history, const struct job *job, int64_t at_ms)
+{
+    size_t earlier = job_count_firings(job, at_ms - ECHO_MS);
+    int64_t from_ms = earlier > 0 ? job->firings[earlier - 1].due_ms
+                                  : spec_find_planned(job->versions[0].spec, history->journal->begin_ms);
+    return job_find_spec(job, time_min(from_ms, at_ms - ECHO_MS), at_ms) == NULL;
+}
+
 static bool job_explains_alert(const struct history *history, const struct reboots *reboots, int index, int64_t at_ms)
 {
     const struct job *job = &history->jobs[index];
     int64_t from_ms = at_ms - ECHO_MS;
     size_t due = job_count_firings(job, at_ms);
-    bool is_explained = due == 0 || job_find_spec(job, time_min(job->firings[due - 1].due_ms, from_ms), at_ms) == NULL;
+    bool is_explained = due == 0 || job_was_unsettled(history, job, at_ms);
     for (int i = 0; i < history->journal->machine_count; i++) {
         is_explained |= spans_touch(member_find_overdue(history, job, i).possibly, from_ms, at_ms) ||
                         spans_touch(job->members[i].unsound.possibly, from_ms, at_ms);
@@ -140,7 +149,7 @@ static bool job_explains_alert(const struct history *history, const struct reboo
     }
     for (size_t i = 0; i < job->grant_count; i++) {
         const struct run *run = job->grants[i]->run;
-        is_explained |= run->granted_ms <= at_ms && run->ended_ms >= from_ms && job->version_count > 1 &&
+        is_explained |= run->granted_ms <= at_ms && run->ended_ms >= from_ms &&
                         spans_touch(grant_find_overrun(history, job, i).possibly, from_ms, at_ms);
     }
     while (!is_explained && due-- > 0) {

@@ -86,6 +86,9 @@ static struct spans wait_find_runs(const struct history *history, const struct g
         if (other->host == grant->host) {
             spans_add(arena, run->granted_ms <= grant->run->reboot_asked_ms ? &earlier : &later, run->granted_ms,
                       time_min(run->reboot_asked_ms, run->unlocked_ms));
+            if (other->booted_ms <= grant->run->reboot_asked_ms) { /* it is running `verify` after its own reboot */
+                spans_add(arena, &earlier, other->booted_ms, run->unlocked_ms);
+            }
         }
     }
     return spans_unite(arena, earlier, spans_intersect(arena, later, history->hosts[grant->host].rebooting.possibly));
