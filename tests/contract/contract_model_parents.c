@@ -216,7 +216,7 @@ const char *model_refuse_for_parents(struct contract_model *model, const struct 
     return refusal;
 }
 
-/* ---- what a tick knows of paused parents ---- */
+/* ---- what a tick knows of missed and paused parents ---- */
 
 struct pause_search {
     const char *ticked_id; /* skipped if a cycle in `after` leads back to it */
@@ -236,12 +236,31 @@ static struct contract_schedule *planner_of(struct contract_model *model, const 
     return planner != NULL && planner->has_timetable && planner->timetable.next_s != 0 ? planner : NULL;
 }
 
-static bool was_kept_from_running(struct contract_model *model, struct contract_schedule *planner, int64_t at_s)
+/* Returns the last planned firing at or before `at_s` if it has this verdict, or else NULL. */
+static const struct contract_firing *last_firing_if(struct contract_model *model, struct contract_schedule *planner,
+                                                    int64_t at_s, enum verdict verdict)
 {
     for (const struct contract_firing *at = planner->firings; at < planner->firings + planner->n_firings; at++) {
         if (at->trigger == 0 && !at->is_unplanned && at->first_s <= at_s) {
             const struct question question = {.instant_s = at->planned_s < at_s ? at->planned_s : at_s};
-            return judge_schedule(model, planner, question, false) == FROZEN;
+            return judge_schedule(model, planner, question, false) == verdict ? at : NULL;
+        }
+    }
+    return NULL;
+}
+
+bool model_follows_missed_parent(struct contract_model *model, const char *id, int64_t at_s)
+{
+    const struct contract_constraints in_force = contract_model_in_force(model, id);
+    for (const char *line = in_force.after; *line != '\0'; line = strchr(line, '\n') + 1) {
+        char parent[CONTRACT_TEXT] = "";
+        memcpy(parent, line, strcspn(line, "\n"));
+        struct contract_schedule *planner = planner_of(model, parent);
+        const struct contract_firing *last = planner != NULL && !model_text_equal(planner->id, id)
+                                                 ? last_firing_if(model, planner, at_s, PENDING)
+                                                 : NULL;
+        if (last != NULL && model_firing_is(last, "missed") && !last->is_excused) {
+            return true;
         }
     }
     return false;
@@ -259,7 +278,7 @@ static bool search_parents(struct contract_model *model, const char *id, struct 
             search->n_visited++ >= PAUSE_SEARCH_JOBS) {
             continue;
         }
-        if (planner->timetable.next_s > search->at_s && !was_kept_from_running(model, planner, search->at_s)) {
+        if (planner->timetable.next_s > search->at_s && last_firing_if(model, planner, search->at_s, FROZEN) == NULL) {
             continue;
         }
         const struct contract_freeze *pause = model_freeze_of(model, parent);

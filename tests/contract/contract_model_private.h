@@ -432,6 +432,7 @@ const char *model_refuse_halted(const struct contract_model *model, const struct
                                 struct contract_answer *answer);
 /* Whether a pause holds back a parent of the schedule for its firing at `at_s`. If so, `parent` is the first such. */
 bool model_find_paused_parent(struct contract_model *model, const char *id, int64_t at_s, char parent[CONTRACT_TEXT]);
+bool model_follows_missed_parent(struct contract_model *model, const char *id, int64_t at_s);
 const char *model_refuse_for_parents(struct contract_model *model, const struct model_turn *turn,
                                      struct contract_answer *answer);
 const char *model_refuse_stage(const struct contract_model *model, struct model_turn *turn,

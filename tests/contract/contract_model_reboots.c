@@ -149,6 +149,8 @@ static bool was_held_by_fault(struct contract_model *model, const char *id, cons
 {
     int64_t since_ms = MIN(model->wall_ms, firing->window_end_ms) - RETURN_MS;
     return has_lost_its_agents(model, id, since_ms) ||
+           (model->rules >= 11 && model_text_equal(firing->reason, "dependency") &&
+            model_follows_missed_parent(model, id, firing->planned_s)) ||
            (model_text_equal(firing->reason, "stage") && has_fault(model, model_job_of(model, id), since_ms)) ||
            (model_text_equal(firing->reason, "dependency") && follows_fault(model, id, since_ms, GENERATIONS));
 }

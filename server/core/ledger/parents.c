@@ -158,16 +158,24 @@ static const struct firing_image *ledger_find_last(struct schedule_draft *draft,
     return NULL;
 }
 
-bool parent_has_missed(struct lock_table *table, struct slice job, int64_t at_s)
+/* Unpacks the schedule whose timetable counts for `job` into `table->other`. Returns false if that schedule has no
+ * next firing, or is the one in the draft, as with a cycle in `after`. */
+static bool planner_unpack(struct lock_table *table, struct slice job, struct timetable_plan *plan)
 {
-    const struct table_handle *handle = table_find(table, planning_schedule(table, job));
-    if (handle == NULL) {
+    const struct slice id = planning_schedule(table, job);
+    if (slice_equal(id, table->draft.image.id) || !lock_table_plan(table, id, plan) || plan->next_s == 0) {
         return false;
     }
-    schedule_unpack(table_schedule(table, handle), &table->other);
-    const struct firing_image *record = ledger_find_last(&table->other, at_s, PARENT_PENDING);
-    return record != NULL && record->state == FIRING_MISSED && !record->is_excused &&
-           record->reason != FIRING_REASON_DRAINED;
+    schedule_unpack(table_schedule_at(table, table_find(table, id)->slot), &table->other);
+    return true;
+}
+
+bool parent_has_missed(struct lock_table *table, struct slice job, int64_t at_s)
+{
+    struct timetable_plan plan;
+    const struct firing_image *record =
+        planner_unpack(table, job, &plan) ? ledger_find_last(&table->other, at_s, PARENT_PENDING) : NULL;
+    return record != NULL && record->state == FIRING_MISSED && !record->is_excused;
 }
 
 /* Whether a pause keeps `job` from running for a child's firing at `at_s`. The pause must cover the whole job or one of
@@ -176,14 +184,11 @@ bool parent_has_missed(struct lock_table *table, struct slice job, int64_t at_s)
  * `*budget` is the number of jobs that may still be visited. */
 static bool is_held_by_pause(struct lock_table *table, struct slice job, int64_t at_s, unsigned *budget)
 {
-    const struct slice id = planning_schedule(table, job);
     struct timetable_plan plan;
-    if (*budget == 0 || slice_equal(id, table->draft.image.id) || !lock_table_plan(table, id, &plan) ||
-        plan.next_s == 0) {
+    if (*budget == 0 || !planner_unpack(table, job, &plan)) {
         return false;
     }
     --*budget;
-    schedule_unpack(table_schedule_at(table, table_find(table, id)->slot), &table->other);
     if (plan.next_s > at_s && ledger_find_last(&table->other, at_s, PARENT_FROZEN) == NULL) {
         return false;
     }
