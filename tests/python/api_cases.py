@@ -56,8 +56,11 @@ class Case(unittest.TestCase):
         self.until(lambda: api("GET", f"/locks/{self.name}")["waiting"] == count)
 
     def tearDown(self):
-        baton_client._idle.close_all()  # instead of waiting a second
-        self.until(lambda: not any(thread.name.startswith("baton") for thread in threading.enumerate()))
+        def has_no_threads():
+            baton_client._idle.close_all()  # each time, because a scheduler may still be running jobs
+            return not any(thread.name.startswith("baton") for thread in threading.enumerate())
+
+        self.until(has_no_threads)
 
 
 class Sync(Case):
