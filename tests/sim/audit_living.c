@@ -74,7 +74,9 @@ void audit_waiting(struct audit *audit, uint64_t number, uint64_t arrived_ns, st
     bool is_named = ask->command.body.wants_firing || ask->command.constraints.after[0] != '\0' ||
                     strcmp(ask->command.name, jobs[JOBS - 1].name) == 0; /* the leader resolves these */
     bool is_drained = answer.has_freeze && answer.freeze.is_drain;       /* refused only at the head of the queue */
-    if (!is_settled || is_named || is_drained || audit_may_be_waited_out(code)) {
+    /* The probe has the facts of the request's own timetable. If its host is outdated, only the leader has the others. */
+    bool lacks_facts = strcmp(code, "not_ready") == 0;
+    if (!is_settled || is_named || lacks_facts || is_drained || audit_may_be_waited_out(code)) {
         patience->since_ns = 0;
     } else if (patience->since_ns <= audit->turn_kept_ns || patience->token != token) { /* another client came first */
         *patience = (struct audit_patience){.since_ns = now_ns, .index = audit->index, .token = token};
