@@ -244,7 +244,8 @@ static bool waits_for_missed_parent(struct lock_table *table, const struct firin
 }
 
 /* Whether a fault explains the miss regardless of reboots: the schedule itself is absent, or the participants or
- * parents that the firing waits for are absent, have failed or have missed their firing. Always false before feature version 8. */
+ * parents that the firing waits for are absent, have failed or have missed their firing. Always false before feature
+ * version 8. */
 static bool fault_explains_miss(struct lock_table *table, const struct firing_image *record)
 {
     if (table->numbers.rules_version < RULES_VERSION_FAULTS_FIRST) {
