@@ -4,6 +4,7 @@ import os
 import re
 
 import harness
+import openapi
 import upgrade
 from harness import RULES, check, equal, wait_for
 from test_members import Growing, wait_voters
@@ -65,7 +66,9 @@ def test_two_builds_with_different_rules_share_a_cluster():
         answer = n3.request("PUT", "/schedules/new", {})
         equal((answer.status, answer.code), (503, "not_ready"), "a command of newer rules")
         check("n1" in answer.json["detail"] or "n2" in answer.json["detail"], f"it names who is too old: {answer.body!r}")
-        answer = n3.request("PUT", "/schedules/new/timetable", {"cron": "0 3 * * *"})
+        path, body = "/schedules/new/timetable", b'{"cron": "0 3 * * *"}'
+        answer = n3.request("PUT", path, body)
+        openapi.exchanged("PUT", path, {}, body, answer)  # the harness leaves out other builds, but this one has today's API
         equal((answer.status, answer.json["feature_version"]), (503, RULES + 1), "a declaration of newer rules")
         work(cluster, "mixed")
         # One after the other gets the new build.
