@@ -248,18 +248,21 @@ class Sync(Case):
         with unittest.mock.patch("baton_client._connection.SHARED_FOR", 0):
             self.assertIsNot(connection_of_a_call(), first)
 
-    def test_the_caller_hands_a_chunked_response_to_a_thread_at_once(self):
+    def test_a_thread_finishes_the_response_that_the_caller_began_to_read(self):
         from baton_client._exchange import Connection, Exchange, Message, now
 
-        connection = Connection(client._config, 0, 0, False, 1)
-        connection.sock, proxy = socket.socketpair()
-        with proxy, contextlib.closing(connection):
-            proxy.sendall(b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n")
-            exchange, until = Exchange(connection, Message("GET", "/"), 0, lambda: None, False), now() + 20
-            self.assertFalse(exchange.try_without_thread(until))
-            self.assertLess(now(), until)
-            exchange.run()
-        self.assertEqual(exchange.result.body, {})
+        response = b"HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n0\r\n\r\n"
+        for cut in (0, 20, response.index(b"}"), len(response)):
+            connection = Connection(client._config, 0, 0, False, 1)
+            connection.sock, proxy = socket.socketpair()
+            with self.subTest(cut=cut), proxy, contextlib.closing(connection):
+                proxy.sendall(response[:cut])
+                exchange, is_whole = Exchange(connection, Message("GET", "/"), 0, lambda: None, False), cut == len(response)
+                self.assertEqual(exchange.try_without_thread(now() + (20 if is_whole else 0.05)), is_whole)
+                if not is_whole:
+                    proxy.sendall(response[cut:])
+                    exchange.run()
+                self.assertEqual(exchange.result.body, {})
 
     def test_a_forked_child_leaves_the_lock_alone_and_can_take_its_own(self):
         with client.lock(self.name):

@@ -5,11 +5,13 @@ from __future__ import annotations
 import base64
 import contextlib
 import http.client
+import io
 import os
 import socket
 import ssl
 import threading
 import time
+from types import SimpleNamespace
 from urllib.parse import unquote
 
 from ._config import Config
@@ -60,12 +62,14 @@ class Connection(http.client.HTTPConnection):
         return is_trusted and self._process == os.getpid() and time.monotonic() < self._opened_at + SHARED_FOR
 
     def request_head(self, method: str, path: str, headers: dict[str, str | None]) -> bytes:
-        """Leaves out the headers without a value."""
-        host = f"[{self.host.partition('%')[0]}]" if ":" in self.host else self.host
-        port = "" if self.port == (443 if self.endpoint.scheme == "https" else 80) else f":{self.port}"
-        fields = {"Host": host + port, "Accept-Encoding": "identity", **headers, **self.proxy_headers}
-        lines = "".join([f"{name}: {value}\r\n" for name, value in fields.items() if value])
-        return f"{method} {self.prefix}{path} HTTP/1.1\r\n{lines}\r\n".encode()
+        """Formats a request without sending it. Leaves out the headers without a value."""
+        written = io.BytesIO()
+        writer = http.client.HTTPConnection(self.host.partition("%")[0], self.port)  # an IPv6 zone means nothing to the server
+        writer.set_debuglevel(0)  # or a program that debugs its own requests would print the API token
+        writer.default_port = 443 if self.endpoint.scheme == "https" else 80
+        writer.sock = SimpleNamespace(sendall=written.write)
+        writer.request(method, self.prefix + path, headers={name: value for name, value in {**headers, **self.proxy_headers}.items() if value})
+        return written.getvalue()
 
     @property
     def is_ending(self) -> bool:

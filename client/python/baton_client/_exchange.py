@@ -20,7 +20,7 @@ from . import _green
 from ._connection import Connection
 from ._errors import AccessDenied, BatonError, EndpointError, InvalidArgument, Unavailable, UntrustedCertificate
 from ._resolver import NO_SUCH_HOST
-from ._wire import MAX_RESPONSE_BYTES, Reply, lacks_length, parse_whole, read_rest
+from ._wire import MAX_RESPONSE_BYTES, Incomplete, Reply, read_reply
 
 Json = dict[str, Any]
 TLS_RECORD_BYTES = 16384  # a shorter read would leave data where no selector sees it
@@ -100,14 +100,17 @@ class Exchange(threading.Thread):
             self._unsent = self._unsent[sock.send(self._unsent) :]
         except OSError:
             return False
-        with QUICK_SELECTOR() as selector:  # outside `try`, because a signal handler of the program may raise an OSError here
+        with QUICK_SELECTOR() as selector:  # outside `try`, because a signal handler of the program may raise an exception here
             selector.register(sock, selectors.EVENT_READ)
             while not self._unsent and now() < until and selector.select(until - now()) and self._receive_some():
-                if reply := parse_whole(self._received):
-                    self.result = self._interpret(reply)
-                    return True
-                if lacks_length(self._received):
+                try:
+                    reply = read_reply(self._received, None)
+                except Incomplete:
+                    continue
+                except (ValueError, http.client.HTTPException):
                     break
+                self.result = self._interpret(reply)
+                return True
         return False
 
     def _receive_some(self) -> bool:
@@ -123,7 +126,7 @@ class Exchange(threading.Thread):
         result: Response | BatonError
         try:
             self._send()
-            result = self._interpret(read_rest(self._received, self.connection.sock))
+            result = self._interpret(read_reply(self._received, self.connection.sock))
         except BatonError as error:
             result = error
         except (OSError, ValueError, http.client.HTTPException) as error:
@@ -192,7 +195,7 @@ class Exchange(threading.Thread):
         status, headers, data, ends_connection = reply
         if ends_connection:
             self.connection.close()
-        retry_after, content_type = headers.get("retry-after", ""), headers.get("content-type", "")
+        retry_after, content_type = headers.get("Retry-After", ""), headers.get("Content-Type", "").lower()
         self.status, self.retry_after = status, float(retry_after) if retry_after.isdecimal() else 0.0
         if status == 414 and self.message.method == "DELETE":
             return Response(status, {"detail": "the URL is too long"}, self.sent)
