@@ -110,6 +110,7 @@ if(BATON_SANITIZE MATCHES thread AND TARGET PkgConfig::UV)
 endif()
 
 if(CMAKE_C_FLAGS MATCHES "--coverage")
+    add_compile_definitions(vfork=fork) # an exec writes the counters and ends the counting, with vfork also the parent's
     add_library(coverage_exit OBJECT tests/coverage_exit.c)
     link_libraries(-Wl,--wrap=_exit $<$<LINK_LANGUAGE:C,CXX>:$<TARGET_OBJECTS:coverage_exit>>)
 endif()

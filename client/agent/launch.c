@@ -131,11 +131,8 @@ static pid_t start(const struct pending *pending, const json_t *turn, int channe
         add_job(&arguments, pending->job);
     }
     add_variables(&environment, pending->job);
-    pid_t pid = process_start(&(struct process){.program = "/proc/self/exe",
-                                                .arguments = &arguments,
-                                                .environment = &environment,
-                                                .fds = {channel, input},
-                                                .fd_count = input >= 0 ? 2 : 1});
+    pid_t pid = process_start(&(struct process){
+        .arguments = &arguments, .environment = &environment, .fds = {channel, input}, .fd_count = input >= 0 ? 2 : 1});
     words_close(&arguments);
     words_close(&environment);
     close_file(input);

@@ -92,10 +92,9 @@ int process_take_error(pid_t pid)
 }
 
 /* Runs in the child between fork and exec. The agent has other threads, so nothing here may allocate memory or take a
- * lock. */
-static _Noreturn void become(const struct process *process)
+ * lock. After vfork, the child also shares the agent's variables, and must not change them. */
+static void prepare(const struct process *process)
 {
-    static char *nothing[] = {NULL};
     sigset_t none;
     (void)setpgid(0, 0);
     for (int i = 1; i < NSIG; i++) {
@@ -105,11 +104,42 @@ static _Noreturn void become(const struct process *process)
         (process->directory != NULL && chdir(process->directory) != 0 && chdir("/") != 0)) {
         fail();
     }
-    environ = process->environment->list != NULL ? process->environment->list : nothing;
     (void)sigemptyset(&none);
     (void)sigprocmask(SIG_SETMASK, &none, NULL);
-    (void)execvp(process->program, process->arguments->list);
-    fail();
+}
+
+static char **environment_of(const struct process *process)
+{
+    static char *nothing[] = {NULL};
+    return process->environment->list != NULL ? process->environment->list : nothing;
+}
+
+static pid_t start_program(const struct process *process)
+{
+    pid_t pid = fork();
+    if (pid == 0) {
+        prepare(process);
+        environ = environment_of(process);
+        (void)execvp(process->program, process->arguments->list);
+        fail();
+    }
+    return pid;
+}
+
+/* fork copies the agent's page tables, so its cost for each start grows with the number of jobs. vfork copies nothing,
+ * but waits for the exec. That reads only files which the running agent depends on anyway. posix_spawn would do the
+ * same, but can't restore the limit on open files. */
+static pid_t start_own_program(const struct process *process)
+{
+    // NOLINTBEGIN(clang-analyzer-security.insecureAPI.vfork,clang-analyzer-unix.Vfork): only system calls follow
+    pid_t pid = vfork();
+    if (pid == 0) {
+        prepare(process);
+        (void)execve("/proc/self/exe", process->arguments->list, environment_of(process));
+        fail();
+    }
+    // NOLINTEND(clang-analyzer-security.insecureAPI.vfork,clang-analyzer-unix.Vfork)
+    return pid;
 }
 
 pid_t process_start(const struct process *process)
@@ -118,10 +148,7 @@ pid_t process_start(const struct process *process)
         errno = ENOMEM;
         return -1;
     }
-    pid_t pid = fork();
-    if (pid == 0) {
-        become(process);
-    }
+    pid_t pid = process->program != NULL ? start_program(process) : start_own_program(process);
     if (pid > 0) {
         (void)setpgid(pid, pid); /* the child does the same, since either process may run first */
     }

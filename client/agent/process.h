@@ -17,7 +17,8 @@ enum { PROCESS_FIRST_FD = 3, PROCESS_FDS = 2 };
 enum { PROCESS_NOT_EXECUTABLE = 126, PROCESS_NOT_FOUND = 127 }; /* the same exit codes as in a shell */
 
 struct process {
-    const char *program; /* searched for in the PATH of `environment` */
+    /* Searched for in the PATH of `environment`. NULL: the agent's own program, without `user` and `directory`. */
+    const char *program;
     const struct words *arguments;
     const struct words *environment;
     int fds[PROCESS_FDS]; /* the child gets the first `fd_count` of these as PROCESS_FIRST_FD and up */
@@ -33,7 +34,8 @@ struct process {
 void process_raise_file_limit(void);
 
 /* Starts the process in a process group of its own, with default signal handling and none of the agent's other
- * descriptors. Doesn't wait for the exec, which may hang on a mount. Returns the pid, or -1 with errno set. */
+ * descriptors. Doesn't wait for the exec of another program, which may hang on a mount. Returns the pid, or -1 with
+ * errno set. */
 pid_t process_start(const struct process *process);
 
 /* For a process that has been reaped: returns the errno that kept it from executing its program, or 0. Call it once. */

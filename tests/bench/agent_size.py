@@ -153,7 +153,7 @@ def measure_agent(site: Site, node: Node, size: int) -> Figures:
         if site.shape == SHAPES[0]:
             # The service remembers `after` and `hosts`, so those jobs get new names.
             names = [job["job"] + "-plain" * ("after" in job or "hosts" in job) for job in jobs]
-            due_s = int(time.time() + 5 * reload_s + 3)
+            due_s = int(time.time() + 5 * reload_s + 3 + size / 250)  # the other host and the reload take that long
             run_elsewhere(node, [name for number, name in enumerate(names) if number % GRANTED_EVERY], due_s)
             cpu_ms(lambda: reload([{"job": name, "shell": "true", **daily_at(due_s)} for name in names]), reloaded, 4)
             check(time.time() < due_s - 0.1, "the agent wasn't ready in time: the machine is too busy")

@@ -139,7 +139,7 @@ pid_t machine_spawn(struct machine *machine, const struct os_program *program)
 
 pid_t os_process_start(const struct process *request)
 {
-    bool is_baton = strcmp(request->program, "/proc/self/exe") == 0;
+    bool is_baton = request->program == NULL;
     const struct os_program program = {.arguments = (const char *const *)request->arguments->list,
                                        .environment = (const char *const *)request->environment->list,
                                        .copies = {os.process->program.copies[0], os.process->program.copies[1]}};
