@@ -10,6 +10,7 @@ add_library(baton_command STATIC
     api/collection.c
     api/health.c
     api/listing.c
+    api/parallel.c
     api/request.c
     api/rolling.c
     api/round_pages.c

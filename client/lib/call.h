@@ -60,7 +60,7 @@ enum baton_status baton_call_stream(struct baton *client, const char *path, cons
 void baton_call_cancel_when(struct baton *client, int fd, bool (*is_cancelled)(void *context), void *context);
 
 /* Treats the client's endpoints as known to lead to the service, so that a call retries until its timeout even if they
- * all look wrong. For a caller that got a lock's fencing token from another process, which has used them. */
+ * all look wrong. For a caller that knows that another client or process has used them. */
 void baton_call_trust_endpoints(struct baton *client);
 
 /* Percent-encodes `text` for use as one path segment or one query value. The caller frees the result. Returns NULL if

@@ -6,8 +6,8 @@ import time
 import ledger
 from client_setups import Balancer
 from crowd import Crowd
-from harness import Cluster, Node, check, equal, leader_and_follower, unique
-from program import OK, REFUSED, USAGE, Client, columns_of, without_colour
+from harness import Cluster, Node, check, equal, free_port, leader_and_follower, unique
+from program import OK, REFUSED, UNAVAILABLE, USAGE, Client, columns_of, without_colour
 
 
 def heartbeat(node: Node, host: str, jobs: list[str], **fields: object) -> None:
@@ -77,6 +77,10 @@ def test_the_views_have_each_job_of_several_pages_once() -> None:
 
         summary = json.loads(client.done("history", "--since", "1d", "--json"))
         equal([(job["id"], job["problems"]) for job in summary["jobs"]], [(job, 1) for job in ids], "the summary")
+        # The list of jobs arrives, and then the connections of all threads fail.
+        with Balancer([node.http_port, *[free_port()] * 10000]) as balancer:
+            code, out, err = Client(BATON_ENDPOINT=balancer.url).run("history", "--since", "1d", "--timeout", "1s")
+        equal((code, out, len(err.splitlines())), (UNAVAILABLE, "", 1), f"the summary in an outage: {err}")
 
 
 def test_the_summary_of_history_reads_no_stale_copy() -> None:

@@ -89,19 +89,31 @@ int request_close(struct request *request)
     return request->code;
 }
 
+static void request_report_failure(struct request *request, const struct baton_result *result, const json_t *answer)
+{
+    if (result->status == BATON_OK) {
+        command_complain("the endpoint isn't baton: check --endpoint");
+        request_fail(request, EXIT_UNAVAILABLE);
+        return;
+    }
+    request_report_error(request, result, answer);
+    if (request->common.json && !request->has_begun && answer != NULL) {
+        output_json(&request->output, answer);
+    }
+}
+
 bool request_check(struct request *request, const struct baton_result *result, const json_t *answer)
 {
     if (result->status == BATON_OK && json_is_object(answer)) {
         return true;
     }
-    if (result->status == BATON_OK) {
-        command_complain("the endpoint isn't baton: check --endpoint");
-        request_fail(request, EXIT_UNAVAILABLE);
+    if (request->original == NULL) {
+        request_report_failure(request, result, answer);
         return false;
     }
-    request_report_error(request, result, answer);
-    if (request->common.json && !request->has_begun && answer != NULL) {
-        output_json(&request->output, answer);
+    request_fail(request, EXIT_UNAVAILABLE); /* only stops the copy; the original has the exit code */
+    if (!atomic_exchange(request->has_any_copy_failed, true)) {
+        request_report_failure(request->original, result, answer);
     }
     return false;
 }

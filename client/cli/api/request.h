@@ -11,6 +11,7 @@
 #define BATON_CLI_API_REQUEST_H
 
 #include <jansson.h>
+#include <stdatomic.h>
 
 #include "base/format/output.h"
 #include "base/format/show.h"
@@ -36,6 +37,10 @@ struct request {
     const char *reason;
     bool records_actor;
     char *headers[3]; /* the HTTP headers with the actor and the reason; ends with NULL */
+    /* Both are NULL except in the copies that parallel.h makes for its threads. The first copy that fails reports its
+     * error through the original. */
+    struct request *original;
+    atomic_bool *has_any_copy_failed;
 };
 
 /* Parses the command line, including the common options, and opens the client. Also ignores SIGPIPE, so that writing to

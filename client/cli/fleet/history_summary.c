@@ -2,10 +2,13 @@
  * computed from the rows of the job's history (see history.h). */
 #include <stdlib.h>
 
+#include "cli/api/parallel.h"
 #include "cli/api/rolling.h"
 #include "cli/fleet/history.h"
 #include "cli/fleet/lookup.h"
 #include "lib/result.h"
+
+enum { BATCH_JOBS = 1000 };
 
 static const struct show_field fields[] = {
     {"JOB", "id", SHOW_TEXT, false},
@@ -15,6 +18,14 @@ static const struct show_field fields[] = {
     {"LONGEST", "longest_duration_ms", SHOW_RUNTIME, false},
     {"DATA SINCE", "note", SHOW_TEXT, false},
     {NULL, NULL, SHOW_TEXT, false},
+};
+
+/* The fields that a summary reads from a row. A large rolling job has too many rows to keep more of each. */
+static const struct show_field row_fields[] = {
+    {.title = "", .key = "at"},          {.title = "", .key = "result"},
+    {.title = "", .key = "reason"},      {.title = "", .key = "count"},
+    {.title = "", .key = "planned_at"},  {.title = "", .key = "first_planned_at"},
+    {.title = "", .key = "duration_ms"}, {.title = NULL},
 };
 
 static const struct show_field reach = {"", "data_since", SHOW_INSTANT, false};
@@ -105,6 +116,21 @@ static json_t *summary_shorten(const struct output *output, json_t *summary)
     return row;
 }
 
+/* A `parallel_work`, whose context is `since_ms`. */
+static json_t *job_read_summary(struct request *request, const json_t *job, const void *context)
+{
+    const int64_t since_ms = *(const int64_t *)context;
+    json_t *rows = json_array();
+    history_add_firings(request, result_string(job, "id"), job,
+                        (struct history_range){since_ms, OPTION_ABSENT, row_fields}, rows);
+    if (json_array_size(rows) == 0) {
+        history_add_runs(request, result_string(job, "id"), rows);
+    }
+    json_t *summary = job_summarize(job, rows, &request->output, since_ms);
+    json_decref(rows);
+    return summary;
+}
+
 void history_summary(struct request *request, int64_t since_ms)
 {
     static const struct list_layout layout = {
@@ -113,17 +139,18 @@ void history_summary(struct request *request, int64_t since_ms)
     held_listing_open(&summaries, request, &layout);
     struct pages pages;
     (void)collection_list(&pages, request, &collection_jobs, NULL, NULL);
-    for (const json_t *job; request->code == 0 && (job = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
-        json_t *rows = json_array();
-        history_add_firings(request, result_string(job, "id"), job,
-                            (struct history_range){since_ms, OPTION_ABSENT, NULL}, rows);
-        if (json_array_size(rows) == 0) {
-            history_add_runs(request, result_string(job, "id"), rows);
+    while (request->code == 0 && pages_peek(&pages) != NULL) {
+        json_t *jobs = json_array();
+        for (json_t *job; json_array_size(jobs) < BATCH_JOBS && (job = pages_peek(&pages)) != NULL;
+             pages_advance(&pages)) {
+            (void)json_array_append(jobs, job);
         }
-        json_t *summary = job_summarize(job, rows, &request->output, since_ms);
-        held_listing_add(&summaries, summary);
-        json_decref(summary);
-        json_decref(rows);
+        json_t *batch = parallel_map(request, jobs, job_read_summary, &since_ms);
+        for (size_t i = 0; i < json_array_size(batch); i++) {
+            held_listing_add(&summaries, json_array_get(batch, i));
+        }
+        json_decref(batch);
+        json_decref(jobs);
     }
     pages_close(&pages);
     held_listing_close(&summaries, json_pack("{s:o}", "since", field_instant_new(since_ms / 1000)), "jobs");
