@@ -70,6 +70,7 @@ struct waiting_firing {
     int64_t at_s;     /* its instant (a rerun: the original's); 0: assume a trigger opened now */
     uint64_t trigger; /* its trigger number; 0: it is a planned firing */
     bool is_rerun;
+    bool is_solo; /* it is a trigger for a single host of a rolling job */
 };
 
 /* Whether a schedule is running, or will run without another trigger. */

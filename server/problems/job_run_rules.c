@@ -60,11 +60,20 @@ static void advise_rerun(struct advice *advice, const struct job_status *job)
 
 /* ---- jobs that wait for their parents ---- */
 
+/* Whether the failed host's next run is a trigger for that host alone: the one that is waiting, or else the one that
+ * advise_rerun would name. A job that is halted never gets here, because the rules about hosts come first. */
+static bool next_run_is_retry_of_failed_host(const struct job_status *job)
+{
+    const struct pending_run *pending = &job->cause.retry.pending;
+    return job->cause.kind == CAUSE_HALT &&
+           (pending->is_waiting ? pending->firing.is_solo : !needs_remaining_turns(job));
+}
+
 /* A job's parents only delay its start. They don't concern a run that has begun, or the retry of a failed host. */
 bool job_waits_for_parent(const struct job_status *job)
 {
     const struct pending_run *pending = &job->cause.retry.pending;
-    return slice_is_present(job->cause.parent.id) && job->cause.kind != CAUSE_HALT &&
+    return slice_is_present(job->cause.parent.id) && !next_run_is_retry_of_failed_host(job) &&
            (pending->is_waiting || (!pending->is_running && !pending->may_be_waiting));
 }
 

@@ -33,7 +33,8 @@ enum outcome_code parents_judge(struct lock_table *table, const struct parent_qu
 struct slice parents_find_paused(struct lock_table *table, int64_t at_s);
 
 /* Whether the last firing of `job` at or before `at_s` was missed without an excuse, and nothing has made up for it.
- * Of a rolling job, only the first participant is read, which bounds the cost. Overwrites `table->other`. */
+ * A firing that is still open doesn't count, even if its tick is due. Of a rolling job, only the first participant is
+ * read, which bounds the cost. Overwrites `table->other`. */
 bool parent_has_missed(struct lock_table *table, struct slice job, int64_t at_s);
 
 #endif

@@ -72,6 +72,7 @@ static struct pending_run draft_find_pending_run(struct derivation *derivation)
                 .at_s = record->rerun_of_s != 0 ? record->rerun_of_s : record->planned_s,
                 .trigger = record->trigger,
                 .is_rerun = record->rerun_of_s != 0,
+                .is_solo = record->is_solo,
             };
         }
     }

@@ -191,6 +191,28 @@ SCENARIO(the_pause_of_a_parent_does_not_hold_back_the_retry_of_a_halted_child)
     expect_json(http("GET /status/roll"), "{'halt': null}");
 }
 
+/* A failure within `max_failures` halts nothing, so that host's next turns wait for the parent like all others. */
+SCENARIO(a_tolerated_failure_does_not_hide_the_parent_that_a_round_waits_for)
+{
+    static const char yaml[] =
+        "jobs: [{job: dump, cron: '0 3,4 * * *', shell: dump},"
+        "       {job: roll, after: dump, hosts: each, max_failures: 1, window: 10m, shell: roll}]";
+    program_install("a", "roll", SECOND_MS, 1);
+    program_install("b", "roll", SECOND_MS, 0);
+    for (const char *const *name = (const char *const[]){"a", "b", NULL}; *name != NULL; name++) {
+        program_install(*name, "dump", SECOND_MS, 0);
+        agent_start(*name, yaml);
+    }
+    advance_to("03:30");
+    expect_json(http("GET /status/roll"), "{'next_commands': ['baton trigger roll@a']}");
+    program_install("a", "dump", SECOND_MS, 1);
+    program_install("b", "dump", SECOND_MS, 1);
+    advance_to("04:05");
+    expect_json(http("GET /status/roll"), "{'next_commands': ['baton status dump']}");
+    advance_to("04:15");
+    expect_json(http("GET /status/roll"), "{'next_commands': ['baton status dump']}");
+}
+
 /* Host `a` runs `roll` until `mail` has missed its firing. It then fails, which halts the round while `b` waits. */
 static void halt_parent_of_child(const char *parent_keys, const char *child_keys)
 {
