@@ -7,6 +7,7 @@ import concurrent.futures
 import json
 import pathlib
 import re
+import shlex
 import socket
 import ssl
 import subprocess
@@ -26,7 +27,7 @@ from test_setup import Host
 MARKS = (marks.unsanitized,)
 REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 GUIDE = "docs/guides/curl.md"
-GUARD = REPOSITORY / "openapi/examples/guard.sh"
+GUARD = shlex.quote(str(REPOSITORY / "openapi/examples/guard.sh"))
 
 
 def sample(name, page=GUIDE):

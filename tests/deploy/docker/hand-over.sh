@@ -14,7 +14,7 @@ ports_are_on_loopback() {
 }
 
 script_runs_once() {
-    script=$(sed -n '\|^#!/bin/sh$|,/^exit /{s|/usr/local/bin/backup|echo ran|;p;}' README.md)
+    script=$(sed -n '\|^#!/bin/sh$|,/^exit /{s|/usr/local/bin/backup|/bin/echo ran|;p;}' README.md)
     [ "$(as_user sh -c "$script" && as_user sh -c "$script")" = ran ]
 }
 

@@ -13,7 +13,7 @@ user=$DOCKER_GROUP
 
 make_system() {
     mkdir -p "$mine/bin" "$mine/home" && plain_clone "$clone" && chown -R "$user:$user" "$clone" "$mine/home" "$DOCKER_CONFIG" || return 1
-    for tool in awk cat cksum curl cut dirname docker grep head id ls mkdir sed sh tar tr uname; do
+    for tool in awk cat cksum curl cut dirname docker grep head id ls mkdir readlink sed sh tar timeout tr uname; do
         ln -s "$(command -v "$tool")" "$mine/bin" || return 1
     done
     printf 'ID=fedora\nVERSION_ID=43\n' >"$mine/os-release" && mount --bind "$mine/os-release" /etc/os-release
