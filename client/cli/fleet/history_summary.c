@@ -20,14 +20,6 @@ static const struct show_field fields[] = {
     {NULL, NULL, SHOW_TEXT, false},
 };
 
-/* The fields that a summary reads from a row. A large rolling job has too many rows to keep more of each. */
-static const struct show_field row_fields[] = {
-    {.title = "", .key = "at"},          {.title = "", .key = "result"},
-    {.title = "", .key = "reason"},      {.title = "", .key = "count"},
-    {.title = "", .key = "planned_at"},  {.title = "", .key = "first_planned_at"},
-    {.title = "", .key = "duration_ms"}, {.title = NULL},
-};
-
 static const struct show_field reach = {"", "data_since", SHOW_INSTANT, false};
 
 /* Returns how many of the row's firings since `since_ms` are problems: failed, expired or missed. A miss during a pause
@@ -121,8 +113,8 @@ static json_t *job_read_summary(struct request *request, const json_t *job, cons
 {
     const int64_t since_ms = *(const int64_t *)context;
     json_t *rows = json_array();
-    history_add_firings(request, result_string(job, "id"), job,
-                        (struct history_range){since_ms, OPTION_ABSENT, row_fields}, rows);
+    history_add_firings(request, result_string(job, "id"), job, (struct history_range){since_ms, OPTION_ABSENT, NULL},
+                        rows);
     if (json_array_size(rows) == 0) {
         history_add_runs(request, result_string(job, "id"), rows);
     }
