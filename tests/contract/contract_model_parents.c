@@ -196,6 +196,7 @@ const char *model_refuse_for_parents(struct contract_model *model, const struct 
         return "not_ready";
     }
     const char *refusal = NULL;
+    bool is_pending = false;
     size_t n = 0;
     for (const char *line = turn->in_force.after; *line != '\0'; line = strchr(line, '\n') + 1) {
         char parent[CONTRACT_TEXT] = "";
@@ -205,10 +206,13 @@ const char *model_refuse_for_parents(struct contract_model *model, const struct 
         const struct judgement found = judge_parent(model, parent, question);
         bool is_unexcused = found.verdict == FROZEN && model->rules >= 6 &&
                             !came_due_in_pause(model, turn, found.id, question.instant_s);
-        if (found.verdict == PENDING || found.verdict == DRAINED || is_unexcused) {
-            return model_block(answer, (struct model_obstacle){"dependency", parent, command->body.holder});
+        if (found.verdict == FROZEN && !is_unexcused && model->rules >= 11) {
+            return model_block(answer, (struct model_obstacle){"parent_frozen", parent, command->body.holder});
         }
-        if (found.verdict != SUCCEEDED && refusal == NULL) {
+        if (!is_pending && (found.verdict == PENDING || found.verdict == DRAINED || is_unexcused)) {
+            is_pending = true;
+            refusal = model_block(answer, (struct model_obstacle){"dependency", parent, command->body.holder});
+        } else if (found.verdict != SUCCEEDED && refusal == NULL) {
             const char *name = found.verdict == SKIPPED ? "parent_skipped" : "parent_frozen";
             refusal = model_block(answer, (struct model_obstacle){name, parent, command->body.holder});
         }

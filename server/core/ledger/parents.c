@@ -118,6 +118,28 @@ static bool pause_excuses(const struct lock_table *table, const struct child_fir
            (freeze != NULL && freeze->created_wall_ms / 1000 <= child->facts->at_s);
 }
 
+static enum outcome_code judgement_outcome(const struct lock_table *table, struct judgement found,
+                                           const struct child_firing *child, int64_t instant_s)
+{
+    if (found.verdict == PARENT_FROZEN && pause_excuses(table, child, instant_s, found.schedule_id)) {
+        return OUTCOME_PARENT_FROZEN;
+    }
+    if (found.verdict == PARENT_SKIPPED) {
+        return OUTCOME_PARENT_SKIPPED;
+    }
+    return found.verdict == PARENT_SUCCEEDED ? OUTCOME_DONE : OUTCOME_PARENT_PENDING;
+}
+
+/* Of several parents, the first with the highest rank decides. A pause comes first, because any other refusal would
+ * replace the reason in the child's record, which may be the only trace of that pause. */
+static int outcome_rank(const struct lock_table *table, enum outcome_code code)
+{
+    if (code == OUTCOME_PARENT_FROZEN && table->numbers.rules_version >= RULES_VERSION_PAUSED_PARENTS) {
+        return 3;
+    }
+    return code == OUTCOME_PARENT_PENDING ? 2 : code != OUTCOME_DONE;
+}
+
 enum outcome_code parents_judge(struct lock_table *table, const struct parent_query *query,
                                 const struct child_firing *child, struct slice *parent)
 {
@@ -129,14 +151,10 @@ enum outcome_code parents_judge(struct lock_table *table, const struct parent_qu
                                             .prefers_earlier_trigger =
                                                 table->numbers.rules_version >= RULES_VERSION_EARLIER_TRIGGERS};
         const struct judgement found = judge_parent(table, &query->plans[i], asked);
-        if (found.verdict == PARENT_PENDING || found.verdict == PARENT_DRAINED ||
-            (found.verdict == PARENT_FROZEN && !pause_excuses(table, child, asked.instant_s, found.schedule_id))) {
+        enum outcome_code own = judgement_outcome(table, found, child, asked.instant_s);
+        if (outcome_rank(table, own) > outcome_rank(table, code)) {
             *parent = query->plans[i].schedule_id;
-            return OUTCOME_PARENT_PENDING;
-        }
-        if (found.verdict != PARENT_SUCCEEDED && code == OUTCOME_DONE) {
-            *parent = query->plans[i].schedule_id;
-            code = found.verdict == PARENT_SKIPPED ? OUTCOME_PARENT_SKIPPED : OUTCOME_PARENT_FROZEN;
+            code = own;
         }
     }
     return code;

@@ -193,6 +193,8 @@
 #define RULES_VERSION_REPLACED_FIRINGS   11u
 /* A reboot does not excuse the miss of a firing whose parent was missed without an excuse. */
 #define RULES_VERSION_MISSED_PARENTS     11u
+/* A child that came due in one parent's pause is refused for that pause, whatever its other parents do. */
+#define RULES_VERSION_PAUSED_PARENTS     11u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

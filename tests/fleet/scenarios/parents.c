@@ -90,6 +90,18 @@ SCENARIO(a_pause_of_the_parent_excuses_only_the_firings_during_it)
     expect_no_runs();
 }
 
+SCENARIO(a_pause_passes_on_although_another_parent_catches_up)
+{
+    agent_start("a", "jobs: [{job: dump, cron: '15 3 * * *', window: 30m, shell: work 2m},"
+                     "       {job: index, " NIGHTLY ", shell: 'true'},"
+                     "       {job: mail, cron: '15 3 * * *', after: [dump, index], window: 30m, shell: 'true'}]");
+    baton_ok("pause * --for 24m");
+    advance_to("04:00");
+    expect_firing("dump", "03:15", "{'state': 'succeeded'}");
+    expect_firing("mail", "03:15", "{'state': 'missed', 'reason': 'frozen'}");
+    expect_int(baton("status")->exit_code, 0);
+}
+
 SCENARIO(a_later_pause_of_the_child_does_not_excuse_its_wait_for_a_parent)
 {
     agent_start("a", "jobs: [{job: full, " NIGHTLY ", shell: 'true'},"

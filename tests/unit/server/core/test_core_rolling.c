@@ -383,12 +383,11 @@ static void decline_after_grant(struct fixture *f, uint64_t token, enum firing_r
                 OUTCOME_DONE);
 }
 
-static void the_first_excused_parent_gives_the_reason(void **state)
+static void expect_skipped_and_paused_parent(uint32_t rules_version, enum outcome_code code)
 {
-    (void)state;
     struct fixture f;
     struct parent_query query;
-    firings_open_with(&f, MINUTELY);
+    firings_open_under(&f, rules_version, MINUTELY);
     firings_tick_at(&f, 0);
     decline_after_grant(&f, firings_grant(&f, (struct firing_ask){0}), FIRING_REASON_SKIPPED);
     firings_tick_at(&f, 62);
@@ -399,8 +398,15 @@ static void the_first_excused_parent_gives_the_reason(void **state)
     command.acquire.constraints.after = slice_of("job\njob\n");
     assert_true(lock_table_parents(f.table, &command.acquire, &query));
     command.acquire.parents = (struct parent_facts){query.hash, T0_S + 60, {T0_S, T0_S + 60}};
-    assert_int_equal(apply(&f, command)->code, OUTCOME_PARENT_SKIPPED);
+    assert_int_equal(apply(&f, command)->code, code);
     fixture_close(&f);
+}
+
+static void a_paused_parent_gives_the_reason_even_behind_a_skipped_one(void **state)
+{
+    (void)state;
+    expect_skipped_and_paused_parent(RULES_VERSION_PAUSED_PARENTS - 1, OUTCOME_PARENT_SKIPPED);
+    expect_skipped_and_paused_parent(RULES_VERSION_PAUSED_PARENTS, OUTCOME_PARENT_FROZEN);
 }
 
 static void a_decline_is_recorded_after_the_timetable_is_deleted(void **state)
@@ -526,7 +532,7 @@ int main(void)
         cmocka_unit_test(a_halted_member_stays_although_nobody_asks_for_its_firings),
         cmocka_unit_test(a_member_inherits_no_group_from_another_declarer),
         cmocka_unit_test(no_parent_has_a_firing_outside_the_range_of_ledgers),
-        cmocka_unit_test(the_first_excused_parent_gives_the_reason),
+        cmocka_unit_test(a_paused_parent_gives_the_reason_even_behind_a_skipped_one),
         cmocka_unit_test(a_decline_is_recorded_after_the_timetable_is_deleted),
         cmocka_unit_test(a_stop_keeps_the_holder_of_an_attempt_whose_run_is_forgotten),
         cmocka_unit_test(the_late_success_of_a_forgotten_run_counts_for_its_job),
