@@ -28,6 +28,14 @@ static inline bool derivation_has_reached(struct derivation *derivation, uint64_
     return now_ms >= at_ms;
 }
 
+/* The same for the present and a time of day. */
+static inline bool derivation_has_reached_wall(struct derivation *derivation, int64_t wall_ms)
+{
+    int64_t left_ms = wall_ms - derivation->now.wall_ms;
+    uint64_t now_ms = derivation->now.now_ms;
+    return left_ms <= 0 || derivation_has_reached(derivation, now_ms, now_ms + (uint64_t)left_ms);
+}
+
 /* If a recent cluster outage extends the deadline `due_wall_ms`, returns the new one in cluster time; otherwise 0. */
 uint64_t outage_grace_end_ms(const struct derivation *derivation, int64_t due_wall_ms);
 /* Whether the deadline for an agent, notifier or holder to act has passed. An outage of the cluster extends it. */

@@ -242,11 +242,12 @@ static int64_t closed_problem_wall_ms(struct derivation *derivation, const struc
 
 /* Whether the record suggests that no host can start the firing, so that `unstartable_wall_ms` has to check. Either a
  * start has failed, or no host has requested the firing yet, perhaps because all agents know that they cannot start
- * it. */
-static bool firing_may_be_unstartable(const struct firing_image *record)
+ * it. A start that fails early, by a fast clock, counts only once the firing is due and other hosts can try. */
+static bool firing_may_be_unstartable(struct derivation *derivation, const struct firing_image *record)
 {
-    return record->reason == FIRING_REASON_COULD_NOT_START ||
-           (record->reason == FIRING_REASON_NOBODY_ASKED && firing_is_waiting(record));
+    bool is_unasked = record->reason == FIRING_REASON_NOBODY_ASKED && firing_is_waiting(record);
+    return is_unasked || (record->reason == FIRING_REASON_COULD_NOT_START &&
+                          derivation_has_reached_wall(derivation, record->planned_s * 1000));
 }
 
 /* Returns a copy of a running firing's record that describes the earlier attempt `failure` instead of the running
@@ -324,7 +325,7 @@ static struct judged_firing firing_judge(struct derivation *derivation, const st
     if (firing_is_closed(record) || record->was_missed) {
         judged.wall_ms = closed_problem_wall_ms(derivation, record);
         judged.view.record.state = record->state == FIRING_FAILED ? FIRING_FAILED : FIRING_MISSED;
-    } else if (!is_superseded && firing_may_be_unstartable(record)) {
+    } else if (!is_superseded && firing_may_be_unstartable(derivation, record)) {
         judged.wall_ms = unstartable_wall_ms(derivation, record, &judged.view);
         judged.view.record.state = FIRING_OPEN;
         judged.view.record.reason = FIRING_REASON_COULD_NOT_START;

@@ -40,13 +40,12 @@ static void note_closed_firing(struct derivation *derivation, int64_t *closed_s)
     struct schedule_draft *draft = &derivation->table->draft;
     for (size_t i = 0; draft->image.has_timetable && ledger_reach(draft, i); i++) {
         const struct firing_image *record = &draft->firings[i];
-        int64_t left_ms = record->planned_s * 1000 - derivation->now.wall_ms - FIRING_EARLY_MS;
-        if (left_ms <= 0) {
+        int64_t earliest_wall_ms = record->planned_s * 1000 - FIRING_EARLY_MS;
+        if (earliest_wall_ms <= derivation->now.wall_ms) {
             break;
         }
         if (firing_is_closed(record) && record->trigger == 0 && !record->is_unplanned) {
-            (void)derivation_has_reached(derivation, derivation->now.now_ms,
-                                         derivation->now.now_ms + (uint64_t)left_ms);
+            (void)derivation_has_reached_wall(derivation, earliest_wall_ms);
             *closed_s = *closed_s == 0 || record->planned_s < *closed_s ? record->planned_s : *closed_s;
         }
     }

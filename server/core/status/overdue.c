@@ -87,9 +87,7 @@ unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
     }
     int64_t due_wall_ms =
         (image->has_success ? image->last_success_wall_ms : image->timetable.expected_wall_ms) + (int64_t)expected_ms;
-    int64_t left_ms = due_wall_ms - derivation->now.wall_ms;
-    uint64_t now_ms = derivation->now.now_ms;
-    if (!derivation_has_reached(derivation, now_ms, now_ms + (left_ms > 0 ? (uint64_t)left_ms : 0))) {
+    if (!derivation_has_reached_wall(derivation, due_wall_ms)) {
         return image->has_success ? PART_ON_TIME : 0;
     }
     if (derivation->now.wall_ms < reboots_postpone_overdue(derivation->table, due_wall_ms)) {

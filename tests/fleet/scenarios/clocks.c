@@ -86,6 +86,19 @@ SCENARIO(clocks_that_are_set_lose_and_repeat_nothing)
     expect_runs("backup 03:00 on a at 03:30..03:30:31");
 }
 
+/* No trigger could clear the problem of a firing that is still to come. */
+SCENARIO(a_failed_start_by_a_fast_clock_is_no_problem_before_the_firing_is_due)
+{
+    program_break("a", "report");
+    agent_start("a", "jobs: [{job: report, cron: '30 3 * * *', command: [report]}]");
+    set_clock("a", "03:29");
+    advance_to("03:05");
+    expect_firing("report", "03:30", "{'state': 'open', 'pending_reason': 'could_not_start'}");
+    expect_json(http("GET /status/report"), "{'state': 'new'}");
+    advance_to("03:31");
+    expect_json(http("GET /status/report"), "{'state': 'failing'}");
+}
+
 SCENARIO(deadlines_do_not_depend_on_the_wall_clock)
 {
     host("past")->skew_ms = -3000 * DAY_MS;
