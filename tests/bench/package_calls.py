@@ -34,6 +34,7 @@ class Scene:
     calls: int  # 1 includes the start and the end of the process
     at_once: int = 1
     is_secured: bool = False  # TLS, and a timetable
+    idle_s: float = 0  # before each round of turns, so that the packages close their connections
 
 
 SCENES = {
@@ -44,6 +45,7 @@ SCENES = {
     "a process with one call": Scene(1),
     "100 in a row, TLS and cron": Scene(100, is_secured=True),
     "100 at once, TLS and cron": Scene(300, 100, is_secured=True),
+    "100 at once, TLS and cron, after 3 idle seconds": Scene(300, 100, is_secured=True, idle_s=3),
     "a process with one call, TLS and cron": Scene(1, is_secured=True),
 }
 
@@ -93,6 +95,7 @@ def time_scene(scene: Scene, commands: Commands, environment: dict[str, str], is
             stack.callback(program.end)
             program.ask(*turn)
         for _ in range(scene.calls // turn[1]):
+            time.sleep(scene.idle_s)
             for program in programs.values():
                 program.take_turn(*turn)
         return {name: {"wall_ms": one.wall_s * 1000 / scene.calls, "cpu_ms": one.cpu_s * 1000 / scene.calls, "peak_mib": one.peak_mib()}

@@ -173,6 +173,7 @@ class Acquisition {
 
     /** @returns {Promise<Lease | import("../index").Skipped>} */
     async run() {
+        await this.connections.takeTurn();
         // A grant can end before it is confirmed. Nothing ran under it, so a new request is safe.
         for (let grants = 0; grants < MAX_UNUSED_GRANTS; grants++) {
             const result = await this.attempt();

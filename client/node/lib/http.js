@@ -5,6 +5,7 @@
 const http = require("node:http");
 const https = require("node:https");
 const net = require("node:net");
+const { setImmediate: nextIteration } = require("node:timers/promises");
 const tls = require("node:tls");
 const { now } = require("./clock.js");
 const { messageOf } = require("./errors.js");
@@ -14,6 +15,8 @@ const MAX_RESPONSE_BYTES = 4 << 20;
 const CONTINUE_TIMEOUT_MS = 500;
 /** The timeout closes only idle connections. It is longer than the pause between two polls of a lease. */
 const KEEP_ALIVE = { keepAlive: true, timeout: 2000 };
+/** For a busy event loop, whose iterations are long. */
+const MAX_TURN_WAIT_MS = 1000;
 const UNTRUSTED = /CERT|UNABLE_TO_VERIFY|INVALID_CA|INVALID_PURPOSE/i;
 const NOT_TLS = /wrong.version.number|packet.length.too.long/i;
 
@@ -155,6 +158,7 @@ class Connections {
     #http = new http.Agent(KEEP_ALIVE);
     /** @type {{agent: TunnelAgent, ca: string | undefined} | undefined} */
     #https;
+    #lastTurn = Promise.resolve();
 
     /** @param {import("./config.js").Config} config */
     constructor(config) {
@@ -168,6 +172,17 @@ class Connections {
             this.#https = { agent: new TunnelAgent({ ...KEEP_ALIVE, secureContext: tls.createSecureContext({ ca }) }), ca };
         }
         return this.#https.agent;
+    }
+
+    /**
+     * With TLS, resolves for one caller in each iteration of the event loop. Calls that come at once can then reuse the
+     * connections of earlier ones, instead of each making a handshake. On a slow network none is free in time, and all connect.
+     */
+    takeTurn() {
+        const usesTls = this.config.endpoints.some(({ url }) => url.protocol === "https:");
+        const [turn, until] = [this.#lastTurn, now() + MAX_TURN_WAIT_MS];
+        this.#lastTurn = turn.then(() => (usesTls && now() < until ? nextIteration() : undefined));
+        return turn;
     }
 
     /**
