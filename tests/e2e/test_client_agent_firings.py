@@ -1,4 +1,4 @@
-"""`baton agent` with a restored or an older service, and what its commands and on_failure get."""
+"""`baton agent` with a restored service, and what its commands and on_failure get."""
 
 import pathlib
 import pwd
@@ -65,7 +65,7 @@ def stop(*agents):
     equal([agent.stop() for agent in agents], [0] * len(agents), "exit codes")
 
 
-# ---- restored and older services ----
+# ---- restored services ----
 
 
 def yearly(schedule, script=FIRED, **fields):

@@ -1,4 +1,4 @@
-"""`baton agent` with constraints on an older cluster, and a limit that counts real processes."""
+"""`baton agent` with a limit that counts real processes."""
 
 import signal
 from typing import Any
@@ -26,12 +26,6 @@ def trigger(schedule: str, **fields: Any) -> str:
 
 def wait_reason(schedule: str, occurrence: str, reason: str) -> None:
     wait_for(lambda: record(schedule, occurrence).get("pending_reason") == reason, f"{schedule} is open as {reason}", 30)
-
-
-# ---- older clusters ----
-
-
-# ---- limits ----
 
 
 def test_a_limit_counts_the_commands_of_a_killed_agent_and_an_idle_host_takes_over() -> None:

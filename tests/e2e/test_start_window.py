@@ -1,4 +1,4 @@
-"""`start_within_ms` through a follower, and with nodes of 0.6.0. The rules are tested in tests/fleet/scenarios."""
+"""`start_within_ms` through a follower. The rules are tested in tests/fleet/scenarios."""
 
 import time
 
