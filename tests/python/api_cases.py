@@ -4,9 +4,11 @@ import asyncio
 import concurrent.futures
 import contextlib
 import contextvars
+import itertools
 import json
 import logging
 import multiprocessing
+import multiprocessing.pool
 import os
 import pickle
 import queue
@@ -110,6 +112,57 @@ class Sync(Case):
                 self.assertTrue(all(future.done() for future in futures))
         self.assertEqual(self.runs("outcome"), [("failed",)] * 2)
 
+    def test_returned_work_that_has_not_begun_or_cannot_end_is_refused(self) -> None:
+        def lazy():
+            return map(self.fail, "ab")
+
+        async def coroutines():
+            return [asyncio.sleep(0), asyncio.sleep(0)]
+
+        guard = client.lock(self.name)
+        self.assertRaises(TypeError, asyncio.run, guard(coroutines)())
+        with multiprocessing.pool.ThreadPool(1) as pool, subprocess.Popen(["cat"], stdin=subprocess.PIPE) as reader:
+            for result in (lazy(), filter(self.fail, "ab"), zip("ab", lazy()), itertools.chain(lazy()), {"rows": lazy()}, pool.imap(str, "ab"), reader):
+                self.assertRaises(TypeError, guard(lambda value: value), result)
+            abandoned = pool.map_async(time.sleep, [0.5] * 100, chunksize=1)
+        self.assertRaises(TypeError, guard(lambda: abandoned))
+        self.assertEqual(set(self.runs("outcome")), {("failed",)})
+
+    def test_returned_work_that_has_begun_is_awaited(self) -> None:
+        def work(*_):
+            time.sleep(0.1)
+            seen.extend(self.runs("outcome")[0])
+            raise KeyError
+
+        def started(worker):
+            worker.start()
+            return worker
+
+        async def in_a_coroutine(start):
+            return start()
+
+        guard = client.lock(self.name)
+        with concurrent.futures.ThreadPoolExecutor() as pool, multiprocessing.pool.ThreadPool(1) as other_pool:
+            for call in (lambda start: guard(start)(), lambda start: asyncio.run(guard(in_a_coroutine)(start))):
+                seen = []
+                self.assertRaises(KeyError, call, lambda: {pool.submit(work): "a"})
+                self.assertRaises(KeyError, call, lambda: {"a": [pool.submit(work)]})
+                self.assertRaises(KeyError, call, lambda: [(n, pool.submit(work if n == 1999 else int)) for n in range(2000)])
+                self.assertRaises(KeyError, call, lambda: other_pool.map_async(work, "a"))
+                call(lambda: started(threading.Thread(target=self.assertRaises, args=[KeyError, work])))
+                self.assertEqual(seen, ["running"] * 5)
+        self.assertRaises(ChildProcessError, guard(subprocess.Popen), "sleep 0.1; exit 3", shell=True)
+        self.assertRaises(ChildProcessError, guard(started), multiprocessing.get_context("fork").Process(target=os._exit, args=[3]))
+
+    def test_an_ordinary_result_is_left_alone(self) -> None:
+        cycle, rows, pairs = [], iter("ab"), zip("ab", [1, 2])
+        cycle.append(cycle)
+        with open(__file__, encoding="utf-8") as file, subprocess.Popen(["false"]) as process:
+            process.wait()
+            for result in (cycle, rows, pairs, file, process, {"a": [1]}, unittest.mock.MagicMock(), [[[0] * 10**4] * 10**4] * 10**4):
+                self.assertIs(client.lock(self.name)(lambda value: value)(result), result)
+            self.assertEqual((next(rows), next(pairs), file.tell()), ("a", ("a", 1), 0))
+
     def test_invalid_options(self):
         for options in ({"ttl": 0}, {"ttl": "1m"}, {"wait": -1}, {"max_runtime": -1}, {"wait": 3601}, {"attempts": 2}, {"every": 1, "attempts": 0},
                         {"cron": "@daily", "every": 1}, {"occurrence": datetime(2026, 1, 1)}, {"occurrence": "a b"}):  # fmt: skip
@@ -147,6 +200,42 @@ class Sync(Case):
                 raise error
         self.assertEqual(self.runs("outcome", "message"), [("failed", "SystemExit"), ("failed", "KeyboardInterrupt"), ("failed", "SystemExit: 2"), ("succeeded", None)])
 
+    def test_an_exit_with_0_is_a_success_unless_a_signal_handler_makes_it(self) -> None:
+        import click
+
+        def handler(number, frame):
+            del number, frame
+            sys.exit()
+
+        def terminate(handler):
+            signal.signal(signal.SIGTERM, handler)
+            signal.raise_signal(signal.SIGTERM)
+
+        async def terminate_in_a_loop():
+            asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, sys.exit)
+            signal.raise_signal(signal.SIGTERM)
+            await asyncio.sleep(60)
+
+        async def call(function, *arguments):
+            function(*arguments)
+
+        self.addCleanup(signal.signal, signal.SIGTERM, signal.SIG_DFL)
+        context, interrupted, succeeded = click.Context(click.Command("job")), ("failed", "interrupted"), ("succeeded", None)
+        for index, (job, expected) in enumerate((
+            (lambda guard: guard(terminate)(lambda *_: sys.exit(0)), interrupted),
+            (lambda guard: guard(terminate)(lambda number, frame: sys.exit(128 + number)), interrupted),
+            (lambda guard: guard(terminate)(handler), interrupted),
+            (lambda guard: asyncio.run(guard(call)(terminate, lambda *_: sys.exit(0))), interrupted),
+            (lambda guard: guard(asyncio.run)(terminate_in_a_loop()), interrupted),
+            (lambda guard: guard(asyncio.run)(call(sys.exit)), succeeded),
+            (lambda guard: guard(context.exit)(0), succeeded),
+            (lambda guard: guard(context.exit)(1), ("failed", "exit_code")),
+        )):  # fmt: skip
+            with self.subTest(index):
+                self.assertRaises((SystemExit, click.exceptions.Exit), job, client.lock(f"{self.name}-{index}", cron="@yearly"))
+                (firing,) = api("GET", f"/schedules/{self.name}-{index}/firings")["firings"]
+                self.assertEqual((firing["state"], firing["reason"]), expected)
+
     def test_the_default_ttl_follows_the_policy(self):
         api("PUT", f"/schedules/{self.name}", estimated_duration_ms=600000)
         with client.lock(self.name) as lock:
@@ -178,12 +267,15 @@ class Sync(Case):
             self.fail("not interrupted again")
         self.assertEqual((api("GET", f"/locks/{self.name}-inner")["held"], signal.getsignal(signal.SIGURG)), (False, signal.SIG_DFL))
 
-    def test_an_inner_lock_interrupts_by_default_while_it_is_still_held(self) -> None:
+    def test_after_max_runtime_the_default_interrupt_waits_until_an_inner_lock_is_lost(self) -> None:
         api("PUT", f"/schedules/{self.name}", safety_margin_ms=0)
-        with client.lock(f"{self.name}-outer"), self.assertRaises(baton_client.LockLost), client.lock(self.name, ttl=3, max_runtime=0.01):
+        with client.lock(f"{self.name}-outer"), self.assertRaises(baton_client.LockLost), client.lock(self.name, ttl=3, max_runtime=0.01) as lock:
+            renewed_after = time.monotonic() + lock.remaining + 1.5
+            self.until(lambda: time.monotonic() + lock.remaining > renewed_after)
+            self.revoke()
             time.sleep(60)
             self.fail("not interrupted")
-        self.assertEqual(self.runs("outcome"), [("failed",)])
+        self.assertEqual(self.runs("outcome"), [("revoked",)])
 
     def outlast_the_loss(self, force: bool = True) -> None:
         """Keeps running for a while after the lock was revoked."""
@@ -214,6 +306,16 @@ class Sync(Case):
                 body()
                 has_ended = True
             self.assertTrue(has_ended, case)
+
+    def test_the_default_interrupt_spares_the_wait_for_returned_work(self) -> None:
+        def submit():
+            futures.append(pool.submit(contextvars.copy_context().run, self.outlast_the_loss))
+            return futures
+
+        futures = []
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            self.assertRaises(baton_client.LockLost, client.lock(self.name)(submit))
+            self.assertTrue(futures[0].done())
 
     def test_another_thread_may_end_the_block(self) -> None:
         self.addCleanup(signal.signal, signal.SIGURG, signal.SIG_DFL)
@@ -369,6 +471,22 @@ class Async(Case, unittest.IsolatedAsyncioTestCase):
         with self.assertRaisesRegex(baton_client.LockLost, "max_runtime"):
             await client.lock(self.name, max_runtime=timedelta(milliseconds=50))(asyncio.sleep)(600)
         self.assertEqual(self.runs("outcome"), [("failed",)])
+
+    async def test_max_runtime_cancels_returned_tasks_and_waits_for_returned_threads(self) -> None:
+        def work(lock):
+            self.assertRaises(baton_client.LockLost, lock.sleep, 60)
+            self.until(started[0].cancelled)
+            time.sleep(0.1)
+            return self.runs("outcome")
+
+        async def start():
+            started.extend([asyncio.create_task(asyncio.sleep(600)), pool.submit(work, baton_client.current())])
+            return started
+
+        started = []
+        with concurrent.futures.ThreadPoolExecutor() as pool, self.assertRaisesRegex(baton_client.LockLost, "max_runtime"):
+            await client.lock(self.name, max_runtime=0.5)(start)()
+        self.assertEqual(started[1].result(), [("running",)])
 
     async def test_a_block_that_ends_before_it_is_cancelled_has_succeeded(self):
         with self.assertLogs("baton", "WARNING") as logs, self.assertRaises(baton_client.LockLost):

@@ -139,6 +139,14 @@ def test_under_gevent_the_default_interrupt_is_repeated() -> None:
     host.wait_exit()
 
 
+def test_an_exit_from_a_signal_handler_of_gevent_fails_the_run() -> None:
+    node = shared_node()
+    name = without_margin(node, "terminated")
+    program = "import sys; gevent.signal_handler(15, sys.exit)\nwith client.lock(name): os.kill(os.getpid(), 15); time.sleep(600)"
+    start(node, name, "-c", GEVENT + HELPERS + program).wait_exit()
+    equal(outcomes(node, name), ["failed"], "runs")
+
+
 def test_gevent_may_patch_sockets_without_threads():
     node = shared_node()
     name = without_margin(node, "sockets")

@@ -21,6 +21,7 @@ from ._config import Config
 from ._deferred import finished, finished_async
 from ._errors import InvalidArgument, LockLost, Skip, Skipped, Unavailable
 from ._lock import Lock, check_threads
+from ._outcome import failure_of, is_interruption
 from ._request import Request
 from ._session import Session
 
@@ -100,10 +101,10 @@ class Guard:
         return lock
 
     def _finish(self, error: BaseException | None) -> LockLost | None:
-        failure = _failure(error)
+        failure = failure_of(error)
         if failure is None and self._delivery:
             failure = self._delivery.sent_retry()
-        return self._lock._finish(failure, _is_interruption(error))
+        return self._lock._finish(failure, is_interruption(error))
 
     def __enter__(self) -> Lock:
         if self._interrupt and not _interrupt.is_possible():
@@ -121,7 +122,7 @@ class Guard:
         if self._interrupter is not None:
             self._interrupter.close()
         _current.set(self._outer)
-        failure = _failure(error)
+        failure = failure_of(error)
         try:
             lost = self._finish(error)
         finally:
@@ -171,7 +172,7 @@ class Guard:
         _current.set(self._outer)
         # From Python 3.11 a task counts its cancellations, which tells ours from the caller's.
         only_ours = self._cancelled_task and getattr(task, "uncancel", int)() <= self._earlier_cancellations
-        failure = _failure(error)
+        failure = failure_of(error)
         try:
             future, cancellation = await _in_thread(lambda: self._finish(error), lambda: None)
         finally:
@@ -214,14 +215,3 @@ class Guard:
                 return skipped.skip
 
         return functools.wraps(function)(guarded_async if inspect.iscoroutinefunction(function) else guarded)
-
-
-def _failure(error: BaseException | None) -> BaseException | None:
-    return None if isinstance(error, SystemExit) and error.code in (None, 0) else error
-
-
-def _is_interruption(error: BaseException | None) -> bool:
-    """True for KeyboardInterrupt and CancelledError, among others. Celery turns SIGTERM into a SystemExit with a negative code."""
-    if isinstance(error, SystemExit):
-        return isinstance(error.code, int) and error.code < -128
-    return error is not None and not isinstance(error, Exception)

@@ -45,12 +45,15 @@ def _is_caught() -> bool:
     return False
 
 
-def _may_raise_in(top: FrameType | None) -> bool:
+def _may_raise_in(top: FrameType | None, is_explicit: bool) -> bool:
     """An exception while a guard takes over or releases a lock, even another lock, would leave that lock renewed for ever."""
     for frame, _ in traceback.walk_stack(top) if top else ():
         if frame.f_code is Acquisition.run.__code__:  # it may wait for long, and gives back what it was granted
             return True
-        if frame.f_globals.get("__name__") == f"{__package__}._guard":
+        module = frame.f_globals.get("__name__")
+        if module == f"{__package__}._deferred" and not is_explicit:  # it would end the wait for returned work, but not the work
+            return False
+        if module == f"{__package__}._guard":
             return frame is not top and frame.f_code.co_name in ("guarded", "guarded_async")
     return top is not None
 
@@ -96,7 +99,7 @@ _handler = _Handler()
 
 
 class Interrupter:
-    """With `interrupt=True` it raises once, without delay. By default it lets the code stop by itself first, and then raises repeatedly."""
+    """With `interrupt=True` it raises once, without delay. By default it raises repeatedly, while the lock needs it."""
 
     def __init__(self, lock: Lock, is_explicit: bool) -> None:
         self._lock, self._is_explicit = lock, is_explicit
@@ -120,24 +123,15 @@ class Interrupter:
 
     def _send(self) -> None:
         if not self._is_explicit:
-            self._wait_half_the_time_to_stop()
-            if self._lock._ends_by_kill():
-                return
+            _pause()  # the callbacks of on_lost start first, even if no time is left
         self._due_at = now()
         while self._is_open:
             if self._is_due() and (self._is_explicit or _handler.is_installed):  # the code may have installed its own handler since
                 signal.pthread_kill(self._thread_id, signal.SIGURG)
             _pause()
 
-    def _wait_half_the_time_to_stop(self) -> None:
-        """A renewal doesn't prolong the wait. It ends early if the lock is gone, because another host may then start."""
-        until = now() + self._lock.remaining / 2
-        _pause()  # the callbacks of on_lost start first, even if no time is left
-        while self._is_open and now() < until and self._lock.remaining:
-            _pause()
-
     def _is_due(self) -> bool:
-        return self._is_open and now() >= self._due_at
+        return self._is_open and now() >= self._due_at and (self._is_explicit or self._lock._needs_interrupt())
 
     def _schedule_next(self) -> None:
         self._due_at = math.inf if self._is_explicit else now() + REPEAT_AFTER
@@ -150,12 +144,12 @@ class Interrupter:
             self._schedule_next()
         elif self._greenlet is not None and self._greenlet is not _green.current_greenlet():
             _green.call_in_loop(self._throw)
-        elif _may_raise_in(frame):
+        elif _may_raise_in(frame, self._is_explicit):
             self._schedule_next()
             self._lock.check()
 
     def _throw(self) -> None:
         """Raises in the function's greenlet while it waits. The signal handler would raise in whichever greenlet is running."""
-        if self._is_due() and _may_raise_in(self._greenlet.gr_frame) and self._lock.lost:
+        if self._is_due() and _may_raise_in(self._greenlet.gr_frame, self._is_explicit) and self._lock.lost:
             self._schedule_next()
             self._greenlet.throw(self._lock._error())

@@ -77,6 +77,7 @@ class Lock:
         self._is_cancelled = False
         self._session = Session(lease.config, may_block=False)
         self._failed_renewals = 0  # in a row
+        self._refused_at = math.inf  # when the service refused a renewal for good
         self._keeper_ended = threading.Event()
         self._kill_timer = _open_kill_timer() if kill else None
         self._extend()
@@ -152,9 +153,13 @@ class Lock:
             self._state.reason = "max_runtime" if now() >= self._runtime_ends else "deadline"
         return self._state.reason
 
-    def _ends_by_kill(self) -> bool:
-        """Whether the program counts on exit code 76 if the function doesn't stop by itself: after max_runtime, or once the lock is gone."""
-        return self._kill and (self._state.reason == "max_runtime" or not self.remaining)
+    def _needs_interrupt(self) -> bool:
+        """Whether the lock is ending, and half the time to stop has passed. While renewals succeed, it is safer to keep the lock:
+        an interrupt would release it, but not stop the threads and processes that the function waits for."""
+        if self._kill and (self._state.reason == "max_runtime" or not self.remaining):  # the program counts on exit code 76
+            return False
+        deadline = self._state.deadline
+        return now() >= (min(self._refused_at, deadline - self._lease.ttl / 4) + deadline) / 2
 
     def _error(self) -> LockLost:
         reason = self._state.reason or "lock_lost"
@@ -248,6 +253,7 @@ class Lock:
             pause = min(backoff(self._failed_renewals), self._lease.ttl / 10)
             self._failed_renewals += 1
             return now() + pause
+        self._refused_at = now()
         revoked = run_outcome(response) == "revoked"
         if not revoked or response.body.get("holder") is None:  # a revoked lock keeps its slot, unless it was forced
             self._state.deadline = 0
