@@ -259,8 +259,9 @@ static const char *name_firing(struct contract_model *model, struct contract_sch
         return "not_ready";
     }
     struct contract_firing planned = model_ledger_planned(schedule, facts->instant_s, facts->next_s);
-    bool is_before_change =
-        timetable->has_changed && facts->instant_s * 1000 < timetable->changed_wall_ms - MODEL_CHANGE_MS;
+    bool is_before_change = timetable->has_changed &&
+                            facts->instant_s * 1000 < timetable->changed_wall_ms - MODEL_CHANGE_MS &&
+                            (timetable->changed_firing_s == 0 || timetable->changed_firing_s != facts->instant_s);
     const char *refusal = "outside_window";
     if (terms->is_outdated && facts->stray_s != 0) {
         const struct contract_firing *own = granted_at(schedule, facts->stray_s);

@@ -10,9 +10,10 @@ _Noreturn void model_fail(const char *condition);
 
 #define MODEL_FORGET_MS (40 * CONTRACT_DAY_MS)
 enum {
-    MODEL_GRACE_MS = 2000,    /* between the end of a window and the close of its record */
-    MODEL_AHEAD_MS = 3600000, /* an instant more than this after the wall clock is marked as ahead */
-    MODEL_CHANGE_MS = 60000,  /* an instant this long before a change of expression is still due */
+    MODEL_GRACE_MS = 2000,          /* between the end of a window and the close of its record */
+    MODEL_AHEAD_MS = 3600000,       /* an instant more than this after the wall clock is marked as ahead */
+    MODEL_CHANGE_MS = 60000,        /* an instant this long before a change of expression is still due */
+    MODEL_LATE_CHANGE_MS = 3600000, /* the same for the firing of the acquire that makes the change */
     MODEL_OPEN_FIRINGS = 64,
     MODEL_OUTAGES = 16,
     MODEL_UNLISTED = 64, /* the most unlisted declarers in the model; the server's limit is higher */

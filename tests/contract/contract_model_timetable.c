@@ -126,7 +126,7 @@ static void install(struct contract_model *model, struct contract_schedule *sche
         model_text(timetable->unplanned_holder, "");
         const struct contract_facts *facts = &command->facts;
         bool is_due = model->rules >= 11 && facts->rule == wanted->rule && facts->is_planned &&
-                      facts->instant_s * 1000 + MODEL_CHANGE_MS >= model->wall_ms;
+                      facts->instant_s * 1000 + MODEL_LATE_CHANGE_MS >= model->wall_ms;
         timetable->changed_firing_s = is_due ? facts->instant_s : 0;
         for (size_t i = 0; i < timetable->n_declarers; i++) {
             timetable->declarers[i].is_outdated = false;

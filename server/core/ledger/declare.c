@@ -201,7 +201,7 @@ static void note_change_of_instants(struct lock_table *table, const struct firin
     timetable->unplanned_occurrence = (struct slice){0};
     timetable->unplanned_holder = (struct slice){0};
     bool is_firing_due = firing_facts_hold(&table->draft.image, facts) && facts->is_planned &&
-                         facts->instant_s * 1000 >= table->numbers.wall_ms - FIRING_CHANGE_MS;
+                         facts->instant_s * 1000 >= table->numbers.wall_ms - FIRING_LATE_CHANGE_MS;
     timetable->changed_firing_s =
         is_firing_due && table->numbers.rules_version >= RULES_VERSION_OUTDATED_HOSTS ? facts->instant_s : 0;
     for (size_t i = 0; i < timetable->n_declarers; i++) {

@@ -175,7 +175,7 @@
 /* A firing's record notes that its run was released without a result. */
 #define RULES_VERSION_UNKNOWN_RESULTS    11u
 /* A host that only repeats an older timetable does not replace the one in force, and is refused the firings that only
- * its own timetable has (ledger/outdated.h). */
+ * its own timetable has (ledger/outdated.h). An acquire that changes the timetable may be late for its firing. */
 #define RULES_VERSION_OUTDATED_HOSTS     11u
 /* A run records whether a script holds it, and how long after the grant that script reported, if the lock was gone. */
 #define RULES_VERSION_OUTLIVED_LOCKS     11u

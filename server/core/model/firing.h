@@ -22,6 +22,9 @@
 /* When a timetable's expression or zone changes, an instant of the new timetable is still due if it lies at most this
  * long before the change. */
 #define FIRING_CHANGE_MS         60000
+/* From feature version 11 on, so is the firing of the acquire that makes the change, if it lies at most this long
+ * before. A script may sleep before it asks, and would take a refusal for a skip. */
+#define FIRING_LATE_CHANGE_MS    3600000
 #define FIRING_EARLY_MS          60000   /* a host with a correct clock may request a firing this early */
 #define FIRING_TRIGGER_WINDOW_MS 3600000 /* a trigger's window if the timetable has no `window_ms` */
 #define FIRING_NAME_BYTES        32u     /* "2027-03-01T03:00:00Z" or "trigger-N", and the terminating NUL */

@@ -85,6 +85,29 @@ SCENARIO(a_trial_holds_the_job_only_until_its_next_firing_is_15_minutes_old)
     expect_json(timetable_of("job"), "{" AT_3 "}");
 }
 
+SCENARIO(a_script_that_sleeps_first_gets_the_first_firing_of_its_new_time)
+{
+    advance_to("03:40");
+    expect_int(run_script("a", AT_3), 201);
+    advance_to("01:40+1d");
+    expect_int(run_script("a", "'cron': '0 1 * * *'"), 201);
+    expect_int(run_script("b", "'cron': '0 1 * * *'"), 409);
+    expect_firing("job", "01:00+1d", "{'state': 'succeeded'}");
+}
+
+SCENARIO(a_pause_or_an_outage_does_not_undo_a_move)
+{
+    move_to_5();
+    baton_ok("pause job --for 3h");
+    advance_by(DAY_MS);
+    expect_int(run_script("b", AT_3), 422);
+    node_kill(0);
+    advance_by(3 * HOUR_MS);
+    node_start(0);
+    advance_by(21 * HOUR_MS);
+    expect_int(run_script("b", AT_3), 422);
+}
+
 SCENARIO(a_trial_without_a_grant_holds_nothing)
 {
     advance_to("03:00:01");
