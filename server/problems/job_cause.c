@@ -402,7 +402,8 @@ static bool job_needs_run(const struct job_status *job)
     }
     bool has_failed =
         job->cause.kind == CAUSE_LAST_PROBLEM && firing_reason_is_failure(job->history.problem.view.record.reason);
-    return has_failed || job_missed_for(job, FIRING_REASON_COULD_NOT_START) ||
+    bool was_blocked = job_missed_for(job, FIRING_REASON_PREVIOUS_RUNNING) && job->n_holders == 0;
+    return has_failed || was_blocked || job_missed_for(job, FIRING_REASON_COULD_NOT_START) ||
            job_missed_for(job, FIRING_REASON_NOBODY_ASKED) || job_missed_for(job, FIRING_REASON_SERVICE_DOWN) ||
            job->cause.kind == CAUSE_OVERDUE;
 }

@@ -11,9 +11,7 @@ int64_t firing_refused_wall_ms(const struct schedule_image *image, const struct 
                                                                                     : record->planned_s * 1000;
 }
 
-/* Whether hosts keep requesting the firing until its window ends, even if the job has no explicit `window`. That
- * depends on the reason for which the firing is still open. */
-static bool hosts_persist(const struct schedule_image *image, const struct firing_image *record)
+bool firing_hosts_persist(const struct schedule_image *image, const struct firing_image *record)
 {
     const struct constraints *constraints = &image->rolling.constraints;
     switch (record->reason) {
@@ -40,7 +38,7 @@ uint64_t firing_request_within_ms(const struct schedule_image *image, const stru
     if (is_unasked) {
         return record->trigger == 0 ? info->first_request_within_ms : 0;
     }
-    return hosts_persist(image, record) ? 0 : info->last_request_within_ms;
+    return firing_hosts_persist(image, record) ? 0 : info->last_request_within_ms;
 }
 
 int64_t firing_last_request_wall_ms(const struct schedule_image *image, const struct firing_image *record)

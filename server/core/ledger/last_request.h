@@ -7,6 +7,10 @@
 
 #include "core/model/schedule.h"
 
+/* Whether hosts that were refused keep requesting the firing until its window ends, even if the job has no explicit
+ * `window`. That depends on the reason for which the firing is still open. */
+bool firing_hosts_persist(const struct schedule_image *image, const struct firing_image *record);
+
 /* `firing_request_within_ms` returns for how long hosts keep requesting the firing, and `firing_last_request_wall_ms`
  * the time at which they stop. Both return 0 if hosts keep requesting the firing until its window ends, or if no time
  * limit was declared. */

@@ -113,7 +113,7 @@ bool firing_start_is_retried(struct derivation *derivation, const struct firing_
 
 /* ---- unasked.c ---- */
 
-/* For a job without agents: returns when the firing became a problem because no host had requested it, or 0 if it did
+/* For a job without agents: returns when the firing became a problem because no host had started it, or 0 if it did
  * not. The firing may since have been closed, or granted for its first attempt. */
 int64_t firing_unasked_wall_ms(struct derivation *derivation, const struct firing_image *record);
 

@@ -1,4 +1,4 @@
-/* Finds out when a planned firing that no host has requested becomes a problem, for a job without agents and without a
+/* Finds out when a planned firing that no host has started becomes a problem, for a job without agents and without a
  * `window`. The ledger keeps such a firing open until the next one is due, which may be a month later.
  *
  * Unlike an agent, a script doesn't declare how late it may ask, so that delay is learned from the job's earlier
@@ -7,6 +7,7 @@
  * it would take a problem with a later date for a new one. */
 #include "base/min_max.h"
 #include "core/ledger/declarers.h"
+#include "core/ledger/last_request.h"
 #include "core/ledger/reboots.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
@@ -43,7 +44,8 @@ static bool firing_shows_delay(const struct firing_image *record)
 }
 
 /* Collects the delays of the firings before `record`. A change of the timetable may or may not change the delay, so the
- * grants from before the change count only until there are two newer ones. */
+ * grants from before the change count only until there are two newer ones. The job's very first grant is often a trial
+ * by hand, so it counts only until there are three others. */
 static struct delays delays_before(struct schedule_draft *draft, const struct firing_image *record)
 {
     int64_t changed_s = draft->image.timetable.changed_wall_ms / 1000;
@@ -53,6 +55,9 @@ static struct delays delays_before(struct schedule_draft *draft, const struct fi
         const struct firing_image *older = &draft->firings[i];
         if (older->planned_s >= record->first_s || !firing_shows_delay(older)) {
             continue;
+        }
+        if (delays.n >= 3 && !ledger_reach(draft, i + 1)) {
+            break;
         }
         if (older->started_wall_ms / 1000 >= changed_s) {
             n_since_change++;
@@ -100,13 +105,20 @@ static int64_t deadline_wall_ms(struct schedule_draft *draft, const struct firin
 
 /* ---- the firing ---- */
 
-/* Whether the rule of this file applies to the firing. A record keeps its reason while its first attempt runs. */
+/* Whether no host is waiting to start the firing: none has asked, or those that did were refused, and don't wait out
+ * such a refusal. A record keeps its reason while its first attempt runs. */
+static bool firing_is_unattended(const struct schedule_image *image, const struct firing_image *record)
+{
+    return record->reason == FIRING_REASON_NOBODY_ASKED || record->reason == FIRING_REASON_SERVICE_DOWN ||
+           (firing_reason_is_miss(record->reason) && !firing_hosts_persist(image, record));
+}
+
+/* Whether the rule of this file applies to the firing. The next tick closes a firing that is in doubt. */
 static bool firing_has_deadline(const struct lock_table *table, const struct firing_image *record)
 {
     const struct schedule_image *image = &table->draft.image;
-    bool is_unasked = record->reason == FIRING_REASON_NOBODY_ASKED || record->reason == FIRING_REASON_SERVICE_DOWN;
-    return is_unasked && record->trigger == 0 && !record->is_unplanned && image->has_timetable &&
-           image->timetable.definition.window_ms == 0 &&
+    return firing_is_unattended(image, record) && record->trigger == 0 && !record->is_unplanned &&
+           !record->is_in_doubt && image->has_timetable && image->timetable.definition.window_ms == 0 &&
            record->planned_s * 1000 + STATUS_UNASKED_MS < record->window_end_ms && !job_is_listed(table, image->id) &&
            !timetable_depends_on_agents(table, image);
 }

@@ -56,6 +56,20 @@ SCENARIO(a_firing_after_the_backup_has_an_unknown_result_until_it_is_run_again)
     expect_json(http("GET /status/report"), "{'state': 'ok'}");
 }
 
+SCENARIO(a_job_that_the_backup_lacks_is_never_shown_as_missed)
+{
+    restore_at("04:30", back_up_at("02:59"));
+    end_pause();
+    for (int i = 0; i < 2; i++) { /* the second request comes too soon after the first for another tick */
+        expect_int(
+            http_status("POST /locks/j%d {'holder': 'a', 'ttl_ms': 60000, 'timetable': {'cron': '0 3 * * *'}}", i),
+            409);
+    }
+    expect_json(http("GET /status/j1"), "{'state': 'new'}");
+    advance_by(2 * SECOND_MS);
+    expect_contains(status_of("j1"), UNKNOWN);
+}
+
 SCENARIO(a_firing_whose_window_is_open_is_reported_once_and_not_repeated)
 {
     agent_start("a", "jobs: [{job: report, " NIGHTLY ", window: 5h, shell: work 1m}]");

@@ -84,6 +84,33 @@ SCENARIO(a_first_run_by_hand_is_neither_late_nor_the_usual_time)
     expect_text(state_at("06:15:05", "sync"), "failing");
 }
 
+SCENARIO(a_first_run_by_hand_and_a_late_run_do_not_postpone_the_deadline)
+{
+    run_at("05:00", "sync", EVERY_3H);
+    run_at("06:00:01", "sync", EVERY_3H);
+    run_at("09:00:01", "sync", EVERY_3H);
+    run_at("14:00", "sync", EVERY_3H);
+    expect_text(state_at("15:15:05", "sync"), "failing");
+}
+
+SCENARIO(a_firing_that_its_hosts_were_refused_has_the_same_deadline)
+{
+    run_at("03:00:01", "sync", EVERY_3H);
+    advance_to("05:55");
+    trigger_job("sync");
+    json_int_t token = take("sync", EVERY_3H);
+    advance_to("06:00:01");
+    expect_int(http_status(ACQUIRE, "sync", EVERY_3H), 409);
+    advance_to("06:05");
+    succeed("sync", token);
+    expect_text(state_at("06:14", "sync"), "ok");
+    expect_text(state_at("06:15:05", "sync"), "failing");
+    expect_contains(cause_of("sync"), "the previous run had not ended");
+    expect_contains(cause_of("sync"), "run its script on one host");
+    run_at("06:30", "sync", EVERY_3H);
+    expect_text(state_at("06:31", "sync"), "ok");
+}
+
 SCENARIO(runs_for_dates_before_the_timetable_are_neither_late_nor_the_usual_time)
 {
     static const char *const dates[] = {"2027-02-20T03:00:00Z", "2027-02-21T03:00:00Z", "2027-02-28T03:00:00Z"};
