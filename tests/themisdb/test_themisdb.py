@@ -433,6 +433,16 @@ def test_cron_is_read_as_themisdb_reads_it():
         check("cannot name the firings" in database.logged("warning")[0], str(database))
 
 
+def test_a_repeated_time_runs_once_unless_all_hours_match() -> None:
+    first = datetime.datetime(2025, 10, 26, 0, 30, tzinfo=datetime.UTC).timestamp()  # 02:30 in Berlin, as is an hour later
+    for cron, second, firings in (("30 2 * * *", "skipped", [first]), ("30 0-23 * * *", "succeeded", [first, first + 3600])):
+        name, schedule = new_schedule()
+        with Database(name, zone="Europe/Berlin", cron=cron, ttl_ms=0 if second == "skipped" else 60000) as database:
+            database.run("succeeded", first)
+            database.run(second, first + 3600)
+        equal((sorted(occurrences(schedule)), database.logged("warning")), ([ledger.name(at) for at in firings], []), cron)
+
+
 def image(name, rules):
     """A zone database whose only zone has the rules of another, and a `localtime` beside it that links to that zone."""
     root = pathlib.Path(harness.ROOT, unique("image"))

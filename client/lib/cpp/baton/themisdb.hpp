@@ -109,7 +109,7 @@ struct Plan {
     bool isLate = false;    // the job started after its firing's minute, so it may come from triggerNow
     std::int64_t ttlMs = 0;
     std::uint64_t estimateMs = 0;
-    // Set only with an occurrence: the firing's planned time and the job's start, in milliseconds since 1970.
+    // Set only with an occurrence: when ThemisDB was due to fire and when the job started, in ms since 1970.
     std::int64_t plannedMs = 0;
     std::int64_t startedMs = 0;
     std::optional<EachHost> eachHost;
@@ -500,7 +500,7 @@ inline bool blocksNextFiring(const Cron &cron, const Plan &plan)
 {
     const std::int64_t expiryMs = plan.plannedMs + std::min<std::int64_t>(plan.ttlMs, 86460000);
     for (std::int64_t atMs = plan.plannedMs + 60000; atMs + 60000 <= expiryMs; atMs += 60000) {
-        if (cron.matches(static_cast<std::time_t>(atMs / 1000))) {
+        if (cron.hasFiring(static_cast<std::time_t>(atMs / 1000))) {
             return true;
         }
     }
@@ -513,7 +513,7 @@ inline std::int64_t windowEndMs(const Cron &cron, const Plan &plan, std::uint64_
 {
     const std::int64_t latestMs = plan.plannedMs + 60000 + durationOf(lateMs).count();
     for (std::int64_t atMs = plan.plannedMs + 60000; atMs <= latestMs; atMs += 60000) {
-        if (cron.matches(static_cast<std::time_t>(atMs / 1000))) {
+        if (cron.hasFiring(static_cast<std::time_t>(atMs / 1000))) {
             return atMs - 1000;
         }
     }
@@ -850,7 +850,7 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         } else if (entry.isEnabled && (jobs.empty() || !jobs.front().forced)) {
             const std::int64_t startedMs = jobs.empty() ? std::time(nullptr) * 1000LL : jobs.front().started_at_ms;
             if (const auto firing = detail::firingOf(*cron, startedMs, lateMs_)) {
-                plan.occurrence = detail::occurrenceOf(*firing);
+                plan.occurrence = detail::occurrenceOf(cron->firstPassOf(*firing));
                 plan.cron = cron->translated();
                 plan.isLate = startedMs / 1000 - *firing >= 60;
                 plan.plannedMs = *firing * 1000LL;

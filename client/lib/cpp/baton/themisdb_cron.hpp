@@ -59,6 +59,21 @@ class Cron
                (values_[year].empty() || has(year, local.tm_year + 1900));
     }
 
+    // Returns the time at which baton plans the firing of the minute `at`. Of a time that the clock shows twice, a
+    // timetable has only the first, unless it matches all hours.
+    std::time_t firstPassOf(std::time_t at) const
+    {
+        const long before = offsetAt(at - 86400);
+        const std::time_t first = at - (before - offsetAt(at));
+        return !isFull(hour) && first < at && offsetAt(first) == before ? first : at;
+    }
+
+    // Whether the minute `at` has a firing of its own, rather than the repetition of one.
+    bool hasFiring(std::time_t at) const
+    {
+        return matches(at) && firstPassOf(at) == at;
+    }
+
     // Returns an expression with the same firings in baton's dialect, except that the year is dropped. A field keeps
     // its text if baton reads that the same way. Nodes that declare different texts are in conflict, so the result
     // must be the same in every release of the adapter.
@@ -79,6 +94,13 @@ class Cron
     static constexpr std::size_t minute = 0, hour = 1, day = 2, month = 3, weekday = 4, year = 5;
     static constexpr std::array<int, 6> lowest{0, 0, 1, 1, 0, 1970};
     static constexpr std::array<int, 6> highest{59, 23, 31, 12, 6, 2199};
+
+    static long offsetAt(std::time_t at)
+    {
+        std::tm local{};
+        localtime_r(&at, &local);
+        return local.tm_gmtoff;
+    }
 
     static std::string expandMacro(const std::string &expression)
     {
