@@ -103,7 +103,7 @@ export class Baton {
 
     /**
      * Runs `fn` if this process gets the lock, renews the lock meanwhile, and reports the outcome.
-     * It awaits a promise or an array of promises that `fn` returns, and refuses a generator.
+     * It awaits the promises and child processes in the result of `fn`, and refuses generators, running pipes and nested thenables.
      * Rejects with the error of `fn`, the reason of `options.signal`, or a `BatonError`.
      */
     withLock<T>(name: string, options: LockOptions, fn: (lock: Lock) => T): Promise<Result<Awaited<T>>>;

@@ -9,7 +9,8 @@ const { call } = require("./failover.js");
 const { Connections } = require("./http.js");
 const { Lease } = require("./lease.js");
 const { scheduleIdOf } = require("./request.js");
-const { generatorError, runUnder } = require("./run.js");
+const { runUnder } = require("./run.js");
+const { generatorError } = require("./unfinished.js");
 
 /**
  * @typedef {import("../index").Lock} Lock

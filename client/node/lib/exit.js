@@ -2,6 +2,7 @@
 
 // Reports the running jobs when the process exits. The listeners exist only while a job runs.
 
+const { AsyncResource } = require("node:async_hooks");
 const { releaseAndWait } = require("./thread.js");
 
 /**
@@ -12,6 +13,8 @@ const { releaseAndWait } = require("./thread.js");
  */
 
 const STOP_SIGNALS = ["SIGTERM", "SIGINT"];
+// The others may also mean "reload", so they interrupt a job only if their handler ends the process.
+const SIGNALS = [...STOP_SIGNALS, "SIGHUP", "SIGQUIT", "SIGUSR2"];
 
 /** @type {Set<Running>} */
 const running = new Set();
@@ -29,7 +32,7 @@ function onExit(code) {
 function watchKill() {
     const { kill } = process;
     process.kill = (pid, signal = "SIGTERM") => {
-        if (pid === process.pid && STOP_SIGNALS.includes(String(signal)) && process.listenerCount(String(signal)) === 0) {
+        if (pid === process.pid && SIGNALS.includes(String(signal)) && process.listenerCount(String(signal)) === 0) {
             running.forEach((run) => (run.stopSignal = String(signal)));
             onExit(1);
         }
@@ -43,7 +46,9 @@ function onSignal(signal) {
         isWatchingKill = true;
         watchKill();
     }
-    running.forEach((run) => (run.stopSignal = signal));
+    if (STOP_SIGNALS.includes(signal)) {
+        running.forEach((run) => (run.stopSignal = signal));
+    }
 }
 
 /**
@@ -53,14 +58,17 @@ function onSignal(signal) {
  * @param {unknown} [listener] one that is being added
  */
 function joinListeners(event, listener) {
-    if (STOP_SIGNALS.includes(event) && listener !== onSignal && !process.listeners(event).includes(onSignal)) {
+    if (SIGNALS.includes(event) && listener !== onSignal && !process.listeners(event).includes(onSignal)) {
         process.prependOnceListener(event, onSignal);
     }
 }
 
+// All handlers of a signal run in the async context in which the first was added. In a job's context, their exit would count as the job's own.
+const joinOutsideOfJobs = AsyncResource.bind(joinListeners);
+
 /** @param {any} event */
 function leaveIfAlone(event) {
-    if (STOP_SIGNALS.includes(event) && process.listenerCount(event) === 1) {
+    if (SIGNALS.includes(event) && process.listenerCount(event) === 1) {
         process.off(event, onSignal);
     }
 }
@@ -72,15 +80,16 @@ function leaveIfAlone(event) {
  */
 function watchExit(run) {
     if (running.size === 0) {
-        process.on("exit", onExit).on("newListener", joinListeners).on("removeListener", leaveIfAlone);
+        process.on("exit", onExit).on("removeListener", leaveIfAlone);
+        /** @type {NodeJS.EventEmitter} */ (process).prependListener("newListener", joinOutsideOfJobs); // before Node's own, which starts to listen
     }
     running.add(run);
-    STOP_SIGNALS.filter((signal) => process.listenerCount(signal) > 0).forEach((signal) => joinListeners(signal));
+    SIGNALS.filter((signal) => process.listenerCount(signal) > 0).forEach((signal) => joinListeners(signal));
     return () => {
         running.delete(run);
         if (running.size === 0) {
-            process.off("exit", onExit).off("newListener", joinListeners).off("removeListener", leaveIfAlone);
-            STOP_SIGNALS.forEach((signal) => process.off(signal, onSignal));
+            process.off("exit", onExit).off("newListener", joinOutsideOfJobs).off("removeListener", leaveIfAlone);
+            SIGNALS.forEach((signal) => process.off(signal, onSignal));
         }
     };
 }

@@ -3,12 +3,12 @@
 // Runs a function under its lease, and decides which outcome is reported.
 
 const { AsyncLocalStorage } = require("node:async_hooks");
-const { types } = require("node:util");
 const { now } = require("./clock.js");
 const { BatonError, InvalidError, LockLostError, NotStarted, UnavailableError, typeOf } = require("./errors.js");
 const { watchExit } = require("./exit.js");
 const { Keeper } = require("./keeper.js");
 const { lastLines } = require("./output.js");
+const { finished } = require("./unfinished.js");
 
 /**
  * @typedef {import("../index").Lock} Lock
@@ -18,26 +18,6 @@ const { lastLines } = require("./output.js");
 
 /** @type {AsyncLocalStorage<Lock[]>} the locks of the enclosing calls, innermost first */
 const enclosing = new AsyncLocalStorage();
-
-function generatorError() {
-    return new InvalidError("a generator would run after the lock is released; guard a function that iterates over it");
-}
-
-/**
- * Waits for the work that a function's value stands for, or refuses the value.
- * @param {any} value
- */
-async function finished(value) {
-    // By its methods, because a compiler may have replaced the generator. A proxy may claim to have any method.
-    const isIterable = !types.isProxy(value) && (value?.[Symbol.iterator] ?? value?.[Symbol.asyncIterator]);
-    if (isIterable && typeof value.next === "function" && typeof value.throw === "function") {
-        throw generatorError();
-    }
-    const promises = Array.isArray(value) ? value.filter(types.isPromise) : []; // as from items.map(async ...)
-    await Promise.allSettled(promises);
-    await Promise.all(promises);
-    return value;
-}
 
 /**
  * The text of a program's error may hold a secret, so it is sent only on request.
@@ -147,4 +127,4 @@ function currentLock() {
     return lock;
 }
 
-module.exports = { currentLock, generatorError, runUnder };
+module.exports = { currentLock, runUnder };

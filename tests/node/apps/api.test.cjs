@@ -1,9 +1,11 @@
 // What the conformance suite cannot express. test_node_package.py runs this with a real node at BATON_ENDPOINT.
 const assert = require("node:assert/strict");
-const { execFileSync } = require("node:child_process");
+const { exec, execFileSync } = require("node:child_process");
 const { once } = require("node:events");
 const http = require("node:http");
 const net = require("node:net");
+const { PassThrough, Readable } = require("node:stream");
+const { pipeline } = require("node:stream/promises");
 const { describe, it } = require("node:test");
 const { setTimeout: sleep } = require("node:timers/promises");
 const { inspect } = require("node:util");
@@ -99,6 +101,30 @@ describe("baton-lock", { concurrency: true }, () => {
         const [[refused], [awaited]] = [await runs(generator), await runs(array)];
         assert.deepEqual([refused.outcome, awaited.outcome, awaited.message], ["failed", "failed", "RangeError"]);
         assert.match(refused.message, /^a generator would run/);
+    });
+
+    it("awaits or refuses unfinished work inside a result", async () => {
+        const fails = () => sleep(20).then(() => Promise.reject(new RangeError()));
+        const cases = [
+            [() => ({ nested: [[1], new Map([[1, fails()]])] }), RangeError],
+            [() => [...Array(20_000).keys(), fails()], RangeError],
+            [() => exec("exit 3"), /exited with 3/],
+            [() => [{ then: never }], /Promise\.all/],
+            [() => new PassThrough().pipe(new PassThrough()).resume(), /pipeline/],
+        ];
+        for (const [i, [fn, error]] of cases.entries()) {
+            await assert.rejects(baton.withLock(`${JOB_PREFIX}unfinished${i}`, fn), error);
+        }
+    });
+
+    it("returns an ordinary result as it is", async () => {
+        const [exited, written] = [exec("exit 3"), new PassThrough().resume()];
+        await Promise.all([once(exited, "close"), pipeline(Readable.from("text"), written)]);
+        const [logger, unread] = [new PassThrough().resume(), new PassThrough().pipe(new PassThrough())];
+        const instance = Object.assign(new (class {})(), { closed: new Promise(() => {}) });
+        const value = { exited, written, logger, unread, instance, child: exec("true"), proxy: new Proxy({}, { get: () => never }), none: null };
+        Object.defineProperty(Object.assign(value, { value }), "getter", { get: never, enumerable: true });
+        assert.equal((await baton.withLock(`${JOB_PREFIX}ordinary`, () => value)).value, value);
     });
 
     it("takes the default TTL from a policy that needs more", async () => {

@@ -47,8 +47,15 @@ describe("a process", { concurrency: 3 }, () => {
     });
 
     it("interrupts a job whose own signal handler exits", async () => {
-        await node("-e", `${HEADER} job("handled", () => forever(process.on("SIGINT", () => process.exit(0)).kill(process.pid, "SIGINT")));`);
-        assert.equal(await result("handled"), "failed interrupted");
+        for (const signal of ["SIGINT", "SIGHUP"]) {
+            await node("-e", `${HEADER} job("${signal}", () => forever(process.on("${signal}", () => process.exit(0)).kill(process.pid, "${signal}")));`);
+            assert.equal(await result(signal), "failed interrupted");
+        }
+    });
+
+    it("reports the exit code of a job that has outlived a SIGHUP", async () => {
+        await node("-e", `${HEADER} job("reloaded", () => new Promise((done) => process.on("SIGHUP", done).kill(process.pid, "SIGHUP")).then(() => process.exit(0)));`);
+        assert.equal(await result("reloaded"), "succeeded 0");
     });
 
     it("interrupts a job if the signal handler sends its signal again, as that of NestJS does", async () => {
