@@ -362,7 +362,6 @@ static struct slice take_line(struct slice *text)
 struct faults {
     struct error_text first; /* "": nothing */
     struct buffer lines;     /* the invalid lines, in lower case and without comments */
-    bool is_last_invalid;    /* the last line is one of them */
     unsigned n_lines;        /* the number of lines in the file */
 };
 
@@ -410,7 +409,6 @@ static struct tokens *parse_lines(struct slice text, struct faults *faults)
         struct slice line = take_line(&text);
         faults->n_lines++;
         const char *wrong = line.len == 0 || line.base[0] == '#' ? NULL : tokens_add(tokens, line);
-        faults->is_last_invalid = wrong != NULL;
         if (wrong != NULL) {
             faults_add(faults, line, wrong);
         }
@@ -510,10 +508,54 @@ void tokens_replace(struct tokens **tokens, struct tokens *newer)
     *tokens = newer;
 }
 
+static bool is_valid_with(struct slice line, const char *ending)
+{
+    struct buffer whole;
+    buffer_init(&whole);
+    buffer_append_slice(&whole, line);
+    buffer_append_slice(&whole, slice_of(ending));
+    bool is_valid = parse_token(&(struct token){0}, buffer_slice(&whole)) == NULL;
+    buffer_close(&whole);
+    return is_valid;
+}
+
+/* Whether `line` is only the beginning of a valid line, which the end of one of the samples would complete. A line that
+ * ends in a whole hash is complete, although a name or a holder could begin like that. */
+static bool is_unfinished(struct slice line)
+{
+#define HASH "0000000000000000000000000000000000000000000000000000000000000000"
+    static const char *const samples[] = {" read * " HASH,
+                                          " lock * " HASH,
+                                          " admin * " HASH,
+                                          "max_schedules=1",
+                                          "max_agents=1",
+                                          "max_host_agents=1",
+                                          "max_listed_jobs=1",
+                                          "max_waiters=1",
+                                          "max_streams=1",
+                                          "0T00:00:00Z",
+                                          "expires=2000-01-01T00:00:00.0+00:00"};
+#undef HASH
+    uint8_t digest[TOKEN_DIGEST_BYTES];
+    struct slice end = {.len = line.len < 2 * sizeof digest ? line.len : 2 * sizeof digest};
+    end.base = line.base + line.len - end.len;
+    if (line.len == 0 || parse_digest(end, digest) || is_valid_with(line, "")) {
+        return false;
+    }
+    for (size_t i = 0; i < sizeof samples / sizeof samples[0]; i++) {
+        for (const char *ending = samples[i]; *ending != 0; ending++) {
+            if (is_valid_with(line, ending)) {
+                return true;
+            }
+        }
+    }
+    return memmem(end.base, end.len, "\0\0", 2) != NULL; /* the rest of the file was allocated, but never written */
+}
+
 /* Whether a write of `text` seems to have stopped within a line. Many editors and templates omit the last line ending,
- * so that alone proves nothing. The line must also be invalid, or be a shortened line of the `older` file: a comment,
- * or a token without its expiry, is still valid when cut. */
-static bool is_cut_off(struct slice text, const struct faults *faults, struct slice older)
+ * so that alone proves nothing. The line must also be unfinished, or be a shortened line of the `older` file: a
+ * comment, or a token without its expiry, is still valid when cut. */
+static bool is_cut_off(struct slice text, struct slice older)
 {
     if (text.len == 0 || text.base[text.len - 1] == '\n') {
         return false;
@@ -529,7 +571,7 @@ static bool is_cut_off(struct slice text, const struct faults *faults, struct sl
         is_whole = is_whole || slice_equal(line, last);
         is_shortened = is_shortened || slice_begins(line, last);
     }
-    return !is_whole && (is_shortened || faults->is_last_invalid);
+    return !is_whole && (is_shortened || is_unfinished(last));
 }
 
 static bool lines_hold_digest(struct slice lines, const struct token *token)
@@ -565,7 +607,7 @@ enum error tokens_reload(struct tokens **tokens, const char *path, struct slice 
     }
     if (newer->n == 0) {
         failed = ERROR_INVALID;
-    } else if (is_cut_off(text, &faults, buffer_slice(&(*tokens)->file))) {
+    } else if (is_cut_off(text, buffer_slice(&(*tokens)->file))) {
         failed =
             error_set(fault, ERROR_INVALID,
                       "%.200s: line %u: the file seems cut off here; if it is complete, end the line with a newline",

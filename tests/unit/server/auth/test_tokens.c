@@ -294,6 +294,11 @@ static void a_reload_applies_valid_lines_and_keeps_mistyped_tokens(void **state)
         {"b lok * " B "\nb read * " B "\n", "-r-", "f: line 1"},
         {LINE_A "c read * " C, "a-r", ""},
         {LINE_A "# c read * " C, "a--", ""},
+        {LINE_A "b lokc * " B, "al-", "f: line 2: the role"},
+        {LINE_A "b lock " B, "al-", "f: line 2: a line is"},
+        {LINE_A "b lock * " B " max_agent=2", "al-", "f: line 2: a quota"},
+        {LINE_A "a lock * " B " max_agents=2", "al-", "f: line 2: the name duplicates"},
+        {LINE_A "removed on Tuesday", "a--", "f: line 2: a line is"},
         {"", "alr", "f: it contains no token"},
         {"# " LINE_A "b lok * " B "\n", "alr", "f: line 2"},
     };
@@ -322,6 +327,32 @@ static void a_file_that_is_cut_off_within_a_line_changes_nothing(void **state)
             assert_string_equal(roles(tokens), "alr");
         }
     }
+    tokens_close(tokens);
+}
+
+static void a_file_that_is_cut_off_within_a_new_line_changes_nothing(void **state)
+{
+    (void)state;
+    static const char *const texts[] = {
+        LINE_A "d admin * " B " expires=2099-04-30T23:59:59.5+05:30",
+        LINE_A "d read db.*,web.* " B " max_waiters=1 max_streams=1 max_schedules=1 expires=2099-12-01T00:00:00Z",
+        LINE_A "d lock * host#1 " B " max_agents=1 max_host_agents=1 max_listed_jobs=1",
+    };
+    struct tokens *tokens = parse(BEFORE);
+    struct error_text fault;
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        for (struct slice text = slice_of(texts[i]); --text.len > strlen(LINE_A);) {
+            struct tokens *valid;
+            if (tokens_parse(text, &valid, &fault) != ERROR_NONE) {
+                assert_int_equal(tokens_reload(&tokens, "f", text, &fault), ERROR_INVALID);
+            }
+            tokens_close(valid);
+        }
+    }
+    static const uint8_t unwritten[256] = LINE_A;
+    assert_int_equal(tokens_reload(&tokens, "f", (struct slice){.base = unwritten, .len = sizeof unwritten}, &fault),
+                     ERROR_INVALID);
+    assert_string_equal(roles(tokens), "alr");
     tokens_close(tokens);
 }
 
@@ -393,6 +424,7 @@ int main(void)
         cmocka_unit_test(a_token_with_the_same_line_stays),
         cmocka_unit_test(a_reload_applies_valid_lines_and_keeps_mistyped_tokens),
         cmocka_unit_test(a_file_that_is_cut_off_within_a_line_changes_nothing),
+        cmocka_unit_test(a_file_that_is_cut_off_within_a_new_line_changes_nothing),
         cmocka_unit_test(failures_are_limited_per_address_and_minute),
         cmocka_unit_test(the_number_of_tracked_addresses_is_limited),
         cmocka_unit_test(a_network_of_ipv6_is_one_address),
