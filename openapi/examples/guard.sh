@@ -3,13 +3,14 @@
 #
 #   0 3 * * * /usr/local/bin/guard.sh nightly --cron '0 3 * * *' -- /usr/local/bin/backup
 #
-# It renews the lock while the command runs, stops the command if the lock is lost, and reports the exit code.
+# It renews the lock while the command or its background work runs, stops them if the lock is lost, and reports the exit code.
 # Needs any sh on Linux, curl and setsid. README.md beside it has the settings and the exit codes.
 set -fu
 
-USAGE=64 SKIPPED=75 LOST=76 NOT_GRANTED=125 NOT_FOUND=127 # exit codes; any other one is the command's
+USAGE=64 SKIPPED=75 LOST=76 TOO_LONG=124 NOT_GRANTED=125 NOT_FOUND=127 TERMINATED=143 # exit codes, besides the command's
 GRACE_MS=8000             # for a request under way, and for the command to end before the lock does
 RELEASE_PATIENCE_MS=60000 # long enough for a restart of the cluster
+BACKGROUND_MS=3600000     # for processes that outlive a successful command
 
 say() {
     printf '%s\n' "$*" >&2
@@ -243,21 +244,79 @@ can_start() {
     esac
 }
 
-# Renews the lock until the command ends. If the lock can't be kept, gives the command two seconds to end, and fails.
-watch() {
-    while kill -0 "$job" 2>/dev/null; do
-        if [ -n "$signalled" ] && kill -s TERM -- "-$job" 2>/dev/null; then
-            signalled=
-        fi
-        if [ "$(now_ms)" -ge "$stop_at_ms" ]; then
-            kill -s TERM -- "-$job"
-            for _ in 1 2 3 4 5 6 7 8 9 10; do
-                ! kill -0 "$job" 2>/dev/null || sleep 0.2
-            done
-            return 1
-        fi
-        [ "$(now_ms)" -lt "$renew_at_ms" ] || renew
+# processes PID_PATTERN: prints the /proc/PID/stat of those in the command's session. Zombies don't count, because in a container
+# nobody may reap them.
+processes() (
+    set +f
+    # shellcheck disable=SC2086 # a pattern
+    LC_ALL=C grep -hsE "\) [^Z] [0-9]+ [0-9]+ $job [^)]*\$" /proc/$1/stat
+)
+
+# Sets $work to the session's processes, or fails if none is left. While the first of them lives, it reads only that one's file.
+# It searches twice, because a search misses a process that forks and exits meanwhile.
+has_work() {
+    for pattern in "${work%% *}" '[0-9]*' '[0-9]*'; do
+        work=$(processes "$pattern")
+        [ -z "$work" ] || return 0
+    done
+    return 1
+}
+
+# signal_all SIGNAL: reaches every process group of the session, such as the one that `timeout` creates.
+signal_all() {
+    for group in $(processes '[0-9]*' | LC_ALL=C sed 's/.*) //' | cut -d ' ' -f 3 | sort -u); do
+        [ "$group" = "$job" ] || kill "-$1" "-$group"
+    done
+    kill "-$1" "-$job"
+} 2>/dev/null
+
+# Gives what is left two seconds to end. Nothing that the command started may outlive the lock.
+stop_all() {
+    signal_all TERM
+    for _ in 1 2 3 4 5 6 7 8 9 10; do
+        has_work || break
         sleep 0.2
+    done
+    signal_all KILL
+}
+
+# give_up CODE CAUSE WHAT: stops everything, and ends the run as a failure.
+give_up() {
+    stop_all
+    say "schedule $schedule: $2, and $3 was stopped"
+    if [ "$1" = $LOST ]; then
+        release "$patience_ms" outcome=failed # without this report, the expiry counts as a failure too
+    else
+        release "$RELEASE_PATIENCE_MS" "exit_code=$1"
+    fi
+    exit "$1"
+}
+
+# keep_lock WHAT: waits a moment, and renews the lock when that is due.
+keep_lock() {
+    [ "$(now_ms)" -lt "$stop_at_ms" ] || give_up $LOST 'the lock is lost' "$1"
+    [ "$(now_ms)" -lt "$renew_at_ms" ] || renew
+    sleep 0.2
+}
+
+watch_command() {
+    while kill -0 "$job" 2>/dev/null; do
+        if [ "$signalled" = yes ] && signal_all TERM; then
+            signalled=forwarded
+        fi
+        keep_lock 'the command'
+    done
+}
+
+# Waits for what a successful command has left running, as after `dump &`.
+watch_background() {
+    limit_ms=$(($(now_ms) + BACKGROUND_MS))
+    while has_work; do
+        name=${work#*\(}
+        what="the command's background work (${name%%\)*})"
+        [ -z "$signalled" ] || give_up $TERMINATED 'a signal arrived' "$what"
+        [ "$(now_ms)" -lt "$limit_ms" ] || give_up $TOO_LONG 'an hour has passed' "$what"
+        keep_lock "$what"
     done
 }
 
@@ -287,6 +346,9 @@ path=/locks/$schedule
 occurrence=${BATON_OCCURRENCE:-}
 [ -n "$cron$occurrence" ] ||
     fail $USAGE "guard.sh: say when $schedule is due: add the crontab line's time fields, as in --cron '0 3 * * *', or set BATON_OCCURRENCE"
+if printf %s "$occurrence" | grep -qiE '^((minute|hour|night|week|month|year)(ly)?|day|daily|today|date|midnight|firing|now)$|[$`%]|[{][{]'; then
+    fail $USAGE "guard.sh: BATON_OCCURRENCE=$occurrence is a fixed word or a placeholder, so the job would run only once: unset it, and use --cron"
+fi
 case $cron in
 CRON_TZ=* | TZ=*) fail $USAGE 'guard.sh: name the zone with --timezone, not in --cron' ;;
 '' | *@* | DST=*) ;;
@@ -319,17 +381,10 @@ fi
 
 # BATON_TOKEN is the fencing token. Without the redirections, a background command would read from /dev/null.
 { BATON_TOKEN=$token setsid "$@" <&3 3<&- & } 3<&0
-job=$!
-is_lost=
-watch || is_lost=yes
-kill -s KILL -- "-$job" 2>/dev/null # nothing that the command started outlives the lock
+job=$! work=$!
+watch_command
 wait "$job"
 code=$?
-
-if [ -n "$is_lost" ]; then
-    say "schedule $schedule: the lock is lost, and the command was stopped"
-    release "$patience_ms" outcome=failed # without this report, the expiry counts as a failure too
-    exit $LOST
-fi
+if [ "$code" = 0 ]; then watch_background; else stop_all; fi
 release "$RELEASE_PATIENCE_MS" "exit_code=$code"
 exit "$code"

@@ -4,12 +4,16 @@ time is waiting."""
 import concurrent.futures
 import datetime
 import errno
+import functools
 import os
+import pathlib
 import pty
 import re
+import shlex
 import shutil
 import signal
 import subprocess
+import sys
 import time
 
 import harness
@@ -22,7 +26,7 @@ from test_tokens import Guarded, TokenFile
 
 MARKS = (marks.unsanitized, marks.together, marks.takes(20), marks.other_programs)
 HERE = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../openapi/examples"))
-USAGE, SKIPPED, LOST, NOT_GRANTED = 64, 75, 76, 125
+USAGE, SKIPPED, LOST, TOO_LONG, NOT_GRANTED = 64, 75, 76, 124, 125
 TTL_MS = 20000  # the least that README.md allows
 
 
@@ -168,6 +172,9 @@ class Scene:
         equal((run["outcome"], run["exit_code"]), ("failed", 127), guard.language)
 
     def sends_its_timetable(self, guard):
+        for name in ("Daily", "backup-$DATE"):
+            guard.environment["BATON_OCCURRENCE"] = name
+            check("only once" in guard.start().end(USAGE), f"{guard.language} refuses {name}")
         del guard.environment["BATON_OCCURRENCE"]
         check("BATON_OCCURRENCE" in guard.start().end(USAGE), f"{guard.language} asks for the firing")
         guard.environment["BATON_HOLDER"] = holder = 'a"b&ttl=1+%41'
@@ -199,6 +206,11 @@ class Scene:
         equal(guard.read("ended"), "TERM\n", guard.language)
         equal(self.node.status(guard.schedule).json["held"], False, f"{guard.language} gave its slot back")
 
+    def has_its_work_stopped(self, guard: Guard, code: int, cause: str, outcome: str) -> None:
+        said = guard.end(code)
+        check(cause in said and "background work (" in said, said)
+        equal((guard.read("ended"), last_run(self.node, guard)["outcome"]), ("TERM\n", outcome), cause)
+
     def survives_a_node(self, guard):
         """It is renewed after the node that it asked first has gone."""
         later = datetime.datetime.fromisoformat(self.expiry(guard)) + datetime.timedelta(seconds=1)  # two reads can differ by milliseconds
@@ -220,6 +232,10 @@ class Scene:
 
 RUN = 'echo "$BATON_TOKEN" >>"$HERE/ran"'
 WAIT = 'trap \'echo TERM >"$HERE/ended"; exit 1\' TERM; exec 3<>"$HERE/go"; echo >"$HERE/ran"; read -r _ <&3'
+# It begins to wait once the command has exited. timeout moves it to another process group.
+WAIT_IN_BACKGROUND = f"(while kill -0 $$ 2>&-; do sleep 0.1; done; exec timeout 5m sh -c {shlex.quote(WAIT)}) &"
+# Adopts orphans (PR_SET_CHILD_SUBREAPER) and leaves them as zombies, like the first process of many containers.
+NEVER_REAPS = "import ctypes, subprocess, sys; ctypes.CDLL(None).prctl(36, 1, 0, 0, 0); sys.exit(subprocess.call(sys.argv[1:]))"
 
 
 # Where a language says what the members of Lock and Problem are: (the type, by its name; each member in it).
@@ -324,6 +340,32 @@ def open_if_read(fifo):
 
 def test_the_sh_example_guards_a_command():
     guard_commands(["sh"])
+
+
+def test_guard_sh_succeeds_only_when_the_background_work_has_ended() -> None:
+    tokens, authority = TokenFile(), Authority()
+    secret = tokens.add("jobs", "lock", "example-*")
+    with Guarded(tokens) as cluster:
+        authority.guard(cluster)
+        scene = Scene(cluster.start(), secret, authority, ["sh"])
+        finished, told, revoked = (scene.guards(WAIT_IN_BACKGROUND)[0] for _ in range(3))
+        finished.command[:0] = [sys.executable, "-c", NEVER_REAPS]
+        for guard in (finished, told, revoked):
+            guard.start()
+        for guard in (finished, told, revoked):
+            wait_for(functools.partial(guard.read, "ran"), "the background work runs")
+            equal(scene.node.status(guard.schedule).json["held"], True, "the lock")
+        equal(scene.node.request("POST", f"/locks/{revoked.schedule}/revoke", {"actor": "alice", "reason": "wanted"}).status, 200, "revoke")
+        finished.let_go()
+        equal((finished.end(0), finished.read("ended"), last_run(scene.node, finished)["outcome"]), ("", None, "succeeded"), "work that ends")
+        told.process.send_signal(signal.SIGTERM)
+        scene.has_its_work_stopped(told, 128 + signal.SIGTERM, "a signal", "failed")
+
+        (endless,) = scene.guards(f'({WAIT}) & until [ -e "$HERE/ran" ]; do sleep 0.1; done')
+        endless.command[1] = endless.path("guard.sh")
+        pathlib.Path(endless.command[1]).write_text(pathlib.Path(HERE, "guard.sh").read_text("utf-8").replace("=3600000", "=0"), "utf-8")
+        scene.has_its_work_stopped(endless.start(), TOO_LONG, "an hour", "failed")
+        scene.has_its_work_stopped(revoked, LOST, "the lock is lost", "revoked")
 
 
 @marks.long
