@@ -1,5 +1,6 @@
-/* Keeps a job from running if a part of its definition was dropped: a YAML tag, or a repeated key. For example, YAML
- * reads the ! in `shell: ! test -e FILE` as a tag, and the remaining command would do the opposite of what was written.
+/* Keeps a job from running if a part of its definition was dropped: a repeated key, or the start of a value that YAML
+ * takes for a tag, an anchor or a comment. For example, YAML reads the ! in `shell: ! test -e FILE` as a tag, and the
+ * remaining command would do the opposite of what was written.
  *
  * Such a mistake never rejects the whole file, so that an agent that restarts still runs its other jobs. */
 #include <stdio.h>
@@ -24,7 +25,7 @@ static const struct value *find_contradiction(const struct value *variable)
     return other;
 }
 
-/* Replaces each command that has a tag with `false`. What follows the tag may be empty or have the wrong shape, and
+/* Replaces each command whose start was dropped with `false`. What is left may be empty or have the wrong shape, and
  * that error would reject the whole file instead of one job. */
 void dropped_prepare(struct value *mapping)
 {
@@ -35,12 +36,12 @@ void dropped_prepare(struct value *mapping)
     if (environment != NULL && environment->kind == VALUE_MAPPING) {
         for (struct value *variable = environment->first; variable != NULL; variable = variable->next) {
             variable->repetition = find_contradiction(variable);
-            environment->has_faulty_variable |= variable->has_tag || variable->repetition != NULL;
+            environment->has_faulty_variable |= variable->dropped != 0 || variable->repetition != NULL;
         }
     }
     for (struct value *value = mapping->first; value != NULL; value = value->next) {
         const struct key *key = key_find(spec_keys, value->key);
-        if (is_command(key) && value->has_tag) {
+        if (is_command(key) && value->dropped != 0) {
             struct value *entry = key->type == KEY_WORDS ? &word : NULL;
             value->kind = entry != NULL ? VALUE_LIST : VALUE_TEXT;
             value->text = entry != NULL ? NULL : failure;
@@ -61,16 +62,14 @@ bool job_refuse(struct loader *loader, struct config_job *job, struct place plac
     return loader_refuse_job(loader, job, NULL, cause);
 }
 
-static const char tag_in_value[] = "YAML drops a leading !, and a word that is attached to it: put the value in quotes";
-
-static const char *describe_tag(const struct key *key)
+static void describe_drop(char cause[CONFIG_CAUSE_BYTES], const char *name, const struct key *key, char dropped)
 {
-    if (!is_command(key)) {
-        return tag_in_value;
+    const char *rest = ", and a word that is attached to it: put the value in quotes";
+    if (dropped == '!' && is_command(key)) {
+        rest = strcmp(name, "command") == 0 ? ": put the word in quotes"
+                                            : ", which would invert the check: put the whole shell line in quotes";
     }
-    return strcmp(key->name, "command") == 0
-               ? "YAML drops a leading !: put the word in quotes"
-               : "YAML drops a leading !, which would invert the check: put the whole shell line in quotes";
+    (void)snprintf(cause, CONFIG_CAUSE_BYTES, "%s: YAML drops a leading %c%s", name, dropped, rest);
 }
 
 /* `value` is the value of `key`, or one of its entries. `repetition` is where that is set again, or NULL. */
@@ -83,8 +82,8 @@ static bool check_value(struct loader *loader, struct config_job *job, const str
                        key->name, value->place.line);
         return job_refuse(loader, job, repetition->place, cause);
     }
-    if (value->has_tag) {
-        (void)snprintf(cause, sizeof cause, "%s: %s", key->name, describe_tag(key));
+    if (value->dropped != 0) {
+        describe_drop(cause, key->name, key, value->dropped);
         return job_refuse(loader, job, value->place, cause);
     }
     return true;
@@ -98,7 +97,7 @@ static bool check_environment(struct loader *loader, struct config_job *job, con
     bool goes_on = check_value(loader, job, key, environment, environment->repetition);
     const struct value *entry = environment->has_faulty_variable ? environment->first : NULL;
     for (; goes_on && entry != NULL; entry = entry->next) {
-        goes_on = (!entry->has_tag && entry->repetition == NULL) || value_get(own, entry->key) != NULL ||
+        goes_on = (entry->dropped == 0 && entry->repetition == NULL) || value_get(own, entry->key) != NULL ||
                   value_get(nearer, entry->key) != NULL || check_value(loader, job, key, entry, entry->repetition);
     }
     return goes_on;
@@ -134,21 +133,22 @@ bool dropped_check_job(struct loader *loader, const struct value *mapping, const
     return goes_on;
 }
 
-static bool has_tag_within(const struct value *value)
+static char dropped_within(const struct value *value)
 {
-    const struct value *entry = value->first;
-    while (entry != NULL && !entry->has_tag) {
-        entry = entry->next;
+    char dropped = value->dropped;
+    for (const struct value *entry = value->first; dropped == 0 && entry != NULL; entry = entry->next) {
+        dropped = entry->dropped;
     }
-    return value->has_tag || entry != NULL;
+    return dropped;
 }
 
 bool dropped_check_settings(struct loader *loader, const struct value *root)
 {
     for (const struct value *value = root->first; value != NULL; value = value->next) {
-        if ((key_is_in_scope(value->key, SCOPE_AGENT) || strcmp(value->key, "include") == 0) && has_tag_within(value)) {
+        if ((key_is_in_scope(value->key, SCOPE_AGENT) || strcmp(value->key, "include") == 0) &&
+            dropped_within(value) != 0) {
             char cause[CONFIG_CAUSE_BYTES];
-            (void)snprintf(cause, sizeof cause, "%s: %s", value->key, tag_in_value);
+            describe_drop(cause, value->key, NULL, dropped_within(value));
             (void)loader_fail(loader, value->place, "%s", cause);
             return loader_add_error(loader, value->place.line, cause, loader->why) != NULL;
         }

@@ -27,14 +27,14 @@ enum value_kind { VALUE_TEXT, VALUE_LIST, VALUE_MAPPING };
 struct value {
     enum value_kind kind;
     bool is_plain;      /* a YAML scalar without quotes */
-    bool has_tag;       /* the value, or an entry of its list, had a YAML tag (a leading !WORD); see dropped.c */
+    char dropped;       /* '!', '&' or '#' if YAML dropped such a start of the value or of a list entry; else 0 */
     struct place place; /* where the value's key is, or the value itself if it has no key */
     const char *key;    /* NULL unless the value is an entry of a mapping */
     char *text;         /* NULL unless VALUE_TEXT */
     char **words;       /* if the value is a list of only texts: those texts, ending with NULL; else NULL */
     int count;          /* the number of entries in a list or mapping */
     struct value *first, *last, *next;
-    bool has_faulty_variable;       /* of an `environment`: an entry has a tag or a repetition */
+    bool has_faulty_variable;       /* of an `environment`: an entry has `dropped` or `repetition` */
     const struct value *repetition; /* a later value for the same key, or NULL */
 };
 

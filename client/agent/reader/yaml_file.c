@@ -4,6 +4,7 @@
 
 #include "agent/reader/formats.h"
 #include "agent/reader/yaml_syntax.h"
+#include "shared/system/text.h"
 
 enum { MAPPING_KEYS_MAX = 1000 };
 
@@ -11,6 +12,7 @@ struct reader {
     struct loader *loader;
     yaml_parser_t parser;
     yaml_event_t event;
+    struct syntax_cursor cursor;
     /* The message for the first construct that is valid YAML but is not allowed here, or NULL. Parsing continues after
      * it, because the real cause may be a syntax error that began earlier, such as an unclosed bracket. */
     const char *problem;
@@ -40,6 +42,21 @@ static bool event_has_tag(const yaml_event_t *event)
         tag = strcmp((const char *)tag, types[i]) != 0 ? tag : NULL;
     }
     return tag != NULL;
+}
+
+/* Returns the first character of what YAML has dropped from `value`, the current event, or 0. An anchor has no use
+ * without aliases, so before unquoted text it was meant as text. So was the comment in a variable like COLOR: #fff. */
+static char find_dropped(struct reader *reader, const struct value *parent, const struct value *value)
+{
+    if (event_has_tag(&reader->event)) {
+        return '!';
+    }
+    if (value->is_plain && reader->event.data.scalar.anchor != NULL) {
+        return '&';
+    }
+    bool is_empty_variable = value->is_plain && value->text[0] == 0 && text_is_same(parent->key, "environment");
+    reader->cursor.encoding = reader->parser.encoding;
+    return is_empty_variable && syntax_is_before_hash_word(&reader->cursor, reader->event.end_mark) ? '#' : 0;
 }
 
 static void reject(struct reader *reader, int line, const char *problem)
@@ -75,7 +92,9 @@ static bool read_list(struct reader *reader, struct value *list)
         if (!read_value(reader, list, NULL, event_line(reader))) {
             return false;
         }
-        list->has_tag = list->has_tag || list->last->has_tag;
+        if (list->dropped == 0) {
+            list->dropped = list->last->dropped;
+        }
     }
     if (has_only_texts) {
         char **word = client_arena_alloc(&reader->loader->config->arena, ((size_t)list->count + 1) * sizeof *word);
@@ -125,7 +144,7 @@ static bool read_value(struct reader *reader, struct value *parent, const char *
         return false;
     }
     value->is_plain = value->text != NULL && reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
-    value->has_tag = event_has_tag(&reader->event);
+    value->dropped = find_dropped(reader, parent, value);
     return reader->event.type == YAML_SEQUENCE_START_EVENT  ? read_list(reader, value)
            : reader->event.type == YAML_MAPPING_START_EVENT ? read_mapping(reader, value)
                                                             : true;
@@ -157,7 +176,7 @@ static bool fail_syntax(struct loader *loader, struct place place, const char *w
 bool yaml_file_read(struct loader *loader, const char *text, size_t len, struct value **root)
 {
     const uint8_t *bytes = (const uint8_t *)text;
-    struct reader reader = {.loader = loader};
+    struct reader reader = {.loader = loader, .cursor = {.text = bytes, .len = len, .line = 1}};
     struct value stream = {0};
     char why[512];
     struct place place = {loader->file.file, syntax_check_limits(bytes, len, why, sizeof why)};

@@ -106,16 +106,8 @@ int syntax_check_limits(const uint8_t *text, size_t len, char *why, size_t why_s
 
 /* ---- access to the text by line ---- */
 
-struct cursor {
-    const uint8_t *text;
-    size_t len;
-    yaml_encoding_t encoding;
-    size_t offset;
-    int line;
-};
-
 /* Returns the next code unit, or -1 at the end. CRLF and CR are returned as LF. */
-static int cursor_next(struct cursor *cursor)
+static int cursor_next(struct syntax_cursor *cursor)
 {
     bool is_wide = cursor->encoding == YAML_UTF16LE_ENCODING || cursor->encoding == YAML_UTF16BE_ENCODING;
     size_t width = is_wide ? 2 : 1;
@@ -134,7 +126,7 @@ static int cursor_next(struct cursor *cursor)
     return unit;
 }
 
-static int line_at(struct cursor cursor, size_t offset)
+static int line_at(struct syntax_cursor cursor, size_t offset)
 {
     cursor.len = offset < cursor.len ? offset : cursor.len;
     while (cursor_next(&cursor) >= 0) {
@@ -143,7 +135,7 @@ static int line_at(struct cursor cursor, size_t offset)
 }
 
 /* Copies as much of line number `line` as fits, with '_' in place of each code unit that is not ASCII. */
-static void line_copy(struct cursor cursor, int line, char copy[LINE_BYTES])
+static void line_copy(struct syntax_cursor cursor, int line, char copy[LINE_BYTES])
 {
     size_t len = 0;
     for (int unit; (unit = cursor_next(&cursor)) >= 0 && cursor.line <= line && len < LINE_BYTES - 1;) {
@@ -154,9 +146,20 @@ static void line_copy(struct cursor cursor, int line, char copy[LINE_BYTES])
     copy[len] = 0;
 }
 
+bool syntax_is_before_hash_word(struct syntax_cursor *cursor, yaml_mark_t mark)
+{
+    char line[LINE_BYTES];
+    while (cursor->line <= (int)mark.line && cursor_next(cursor) >= 0) {
+    }
+    line_copy(*cursor, cursor->line, line);
+    const char *rest = line + strnlen(line, mark.column);
+    rest += strspn(rest, " \t");
+    return rest[0] == '#' && rest[1] > ' ';
+}
+
 /* Returns the first line from `first` to `last` that has a no-break space outside a comment, or 0. Text that was pasted
  * from a web page often contains them. */
-static int line_with_no_break_space(struct cursor cursor, int first, int last)
+static int line_with_no_break_space(struct syntax_cursor cursor, int first, int last)
 {
     bool is_utf8 = cursor.encoding == YAML_UTF8_ENCODING;
     bool is_comment = false;
@@ -171,7 +174,7 @@ static int line_with_no_break_space(struct cursor cursor, int first, int last)
 
 /* ---- errors ---- */
 
-static int explain_encoding(const yaml_parser_t *failed, struct cursor start, char *why, size_t why_size)
+static int explain_encoding(const yaml_parser_t *failed, struct syntax_cursor start, char *why, size_t why_size)
 {
     if (strstr(failed->problem, "control") != NULL && failed->problem_value != 0) {
         (void)snprintf(why, why_size, "remove the control character U+%04X", (unsigned)failed->problem_value);
@@ -244,7 +247,7 @@ static int explain_unclosed(const yaml_parser_t *failed, const struct survey *su
 
 int syntax_explain(const yaml_parser_t *failed, const uint8_t *text, size_t len, char *why, size_t why_size)
 {
-    const struct cursor start = {.text = text, .len = len, .encoding = failed->encoding, .line = 1};
+    const struct syntax_cursor start = {.text = text, .len = len, .encoding = failed->encoding, .line = 1};
     if (failed->problem == NULL) {
         (void)snprintf(why, why_size, "out of memory");
         return 0;
