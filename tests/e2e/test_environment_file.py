@@ -60,6 +60,15 @@ def test_a_missing_file_means_could_not_start() -> None:
     check(not (site.root / "ran").exists(), "nothing ran without the variables")
 
 
+def test_check_fails_for_a_file_that_can_never_load() -> None:
+    with open_directory() as top:
+        jobs = write(top / "jobs.yaml", f"jobs: [{{job: a, cron: '@daily', shell: 'true', environment_file: {top}/env}}]")
+        for content, cause in (("A=1".encode("utf-16"), "zero byte"), (b"#" * 140000, "larger than"), (b"A=1\n" * 5000, "more than")):
+            (top / "env").write_bytes(content)
+            result = subprocess.run([harness.BATON, "agent", "--config", str(jobs), "--check"], capture_output=True, text=True, check=False)
+            equal((result.returncode, result.stderr.count(cause)), (78, 1), result.stderr)
+
+
 def test_a_misread_line_stops_the_jobs_that_need_its_variable() -> None:
     site = Site()
     write(site.root / "env", "BASE=/srv\nexport CACHE=$BASE/cache\n")

@@ -148,6 +148,9 @@ static bool check_environment_file(struct loader *loader, const struct value *va
         return true;
     }
     bool is_read = environment_file_read(file, value->text, config_job_owner(job), user);
+    if (file->is_invalid) {
+        return job_refuse(loader, job, value->place, file->message);
+    }
     if (file->message[0] != 0) {
         warn_once(loader, value->place, file->message);
     }

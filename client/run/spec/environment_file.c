@@ -150,6 +150,7 @@ static int read_in_child(const struct source *source, struct content *content)
 static bool fail(struct environment_file *file, int error)
 {
     const size_t size = sizeof file->message;
+    file->is_invalid = error == ESPIPE || error == EFBIG || error == EILSEQ;
     switch (error) {
     case ESPIPE:
         (void)snprintf(file->message, size, "it is not a regular file");
@@ -216,6 +217,7 @@ bool environment_file_read(struct environment_file *file, const char *path, cons
     user_close(account);
     file->variables = loaded.variables;
     file->faults = loaded.faults;
+    file->is_invalid = loaded.is_invalid;
     if (loaded.message[0] != 0) {
         describe(file, path, loaded.message);
     }
@@ -239,5 +241,6 @@ void environment_file_close(struct environment_file *file)
 {
     words_close(&file->variables);
     words_close(&file->faults);
+    file->is_invalid = false;
     file->message[0] = 0;
 }

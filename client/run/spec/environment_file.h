@@ -19,6 +19,7 @@ struct environment_file {
     /* "NAME=line 3 has …" for each line that can't be read as its author meant it. NAME is empty if the fault may
      * concern any variable. */
     struct words faults;
+    bool is_invalid;   /* the error is in the file itself, which is not just missing or unreadable on this host */
     char message[256]; /* the error; after a success, a warning for --check about who can replace the file, or "" */
 };
 

@@ -16,9 +16,13 @@ struct parser {
     struct environment_file *file;
 };
 
-/* Guesses whether the author expected the $ at `dollar` to be expanded. Passwords and their hashes contain $ too, so
- * $NAME without braces counts only if NAME is PATH, HOME or a variable that the file has set earlier. */
-static bool is_expansion(const struct parser *parser, const char *dollar)
+#define LOWER "abcdefghijklmnopqrstuvwxyz"
+#define UPPER "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
+
+/* Guesses whether the author expected the $ at `dollar` in `value` to be expanded. Passwords and their hashes contain $
+ * too, so $NAME without braces counts only if it is a well-known variable, one that the file has set earlier, or a word
+ * of its own like $DB_USER, $APP/ or a leading $base/. The dynamic linker and MQTT have such words themselves. */
+static bool is_expansion(const struct parser *parser, const char *value, const char *dollar)
 {
     if (dollar[1] == '{') {
         return environment_name_length(dollar + 2) > 0 && strchr(dollar, '}') != NULL;
@@ -27,8 +31,33 @@ static bool is_expansion(const struct parser *parser, const char *dollar)
         return islower((unsigned char)dollar[2]) && dollar[strlen(dollar) - 1] == ')';
     }
     char name[64];
-    (void)snprintf(name, sizeof name, "%.*s", (int)environment_name_length(dollar + 1), dollar + 1);
-    return strcmp(name, "PATH") == 0 || strcmp(name, "HOME") == 0 || words_get(&parser->assignments, name) != NULL;
+    char listed[sizeof name + 2];
+    size_t len = environment_name_length(dollar + 1);
+    (void)snprintf(name, sizeof name, "%.*s", (int)len, dollar + 1);
+    (void)snprintf(listed, sizeof listed, " %s ", name);
+    bool is_word = len >= 3 && (dollar == value || !isalnum((unsigned char)dollar[-1])) &&
+                   strstr(" ORIGIN LIB PLATFORM SYS share queue aws ", listed) == NULL;
+    bool is_upper = strspn(name, UPPER "_") == len;
+    bool is_directory = dollar[len + 1] == '/' && (is_upper || (dollar == value && strspn(name, LOWER "_") == len));
+    return (is_word && (is_directory || (is_upper && strchr(name, '_') != NULL))) ||
+           strstr(" PATH HOME HOSTNAME USER LOGNAME PWD TMPDIR ", listed) != NULL ||
+           words_get(&parser->assignments, name) != NULL;
+}
+
+/* Whether `backtick` begins a command, as in `hostname` or db-`date +%F`, and not a name in SQL or in Host(`shop`). */
+static bool is_command(const char *value, const char *backtick)
+{
+    size_t len = strspn(backtick + 1, LOWER "/");
+    return (backtick == value || strchr("-_/", backtick[-1]) != NULL) && len >= 2 &&
+           strchr(backtick + 1, '`') != NULL && strchr(" `", backtick[len + 1]) != NULL;
+}
+
+/* Whether the value ends like that of NAME=value; export NAME. */
+static bool ends_with_export(const char *value)
+{
+    const char *last = strrchr(value, ';');
+    return last != NULL && strncmp(last + 1 + strspn(last + 1, " \t"), "export ", strlen("export ")) == 0 &&
+           strchr(last, '=') == NULL;
 }
 
 /* Returns what is wrong with the line, or NULL. */
@@ -49,18 +78,22 @@ static const char *find_fault(const struct parser *parser, const struct environm
     if (line->lacks_quote || (next_line != NULL && strchr(next_line, '=') != NULL && findings->has_shell_syntax)) {
         return "lacks a closing quote";
     }
-    if (line->is_exported && findings->has_substitution) {
+    if ((line->is_exported && findings->has_substitution) ||
+        (findings->backtick != NULL && is_command(line->value, findings->backtick))) {
         return "has a $ or ` that is not expanded: write the value out, or put it in single quotes";
     }
     if (findings->has_comment) {
         return "has a comment after its value: move it to a line of its own, or put the whole value in quotes";
     }
-    if (findings->reference != NULL && is_expansion(parser, findings->reference)) {
+    if (findings->reference != NULL && is_expansion(parser, line->value, findings->reference)) {
         return "has a $ that is not expanded: write the value out, or put it in single quotes to keep the $";
     }
-    return line->is_exported && findings->has_shell_syntax ? "has a value that a shell would read differently: write "
-                                                             "one export NAME='value' on each line, without ~"
-                                                           : NULL;
+    if (findings->has_shell_syntax && (line->is_exported || ends_with_export(line->value))) {
+        return "has a value that a shell would read differently: write one export NAME='value' on each line, without ~";
+    }
+    return findings->has_shell_syntax && strncmp(line->value, "~/", 2) == 0
+               ? "has a ~ that is not expanded: write the path out, or put it in quotes to keep the ~"
+               : NULL;
 }
 
 /* Whether the value of a faulty line may have swallowed the assignment of another variable. */
@@ -113,6 +146,7 @@ static bool set_variables(struct environment_file *file, const struct words *ass
     if (assignments->count > ENVIRONMENT_FILE_VARIABLES_MAX) {
         (void)snprintf(file->message, sizeof file->message, "it sets more than %d variables",
                        ENVIRONMENT_FILE_VARIABLES_MAX);
+        file->is_invalid = true;
         return false;
     }
     for (size_t i = assignments->count; i-- > 0;) {

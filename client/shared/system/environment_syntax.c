@@ -74,6 +74,8 @@ static void read_character(struct environment_reader *reader, bool is_quoted)
     findings->has_substitution |= is_at(reader, "$`");
     if (*reader->at == '$' && (findings->reference == NULL || reader->at[1] == '{')) {
         findings->reference = reader->out;
+    } else if (*reader->at == '`' && findings->backtick == NULL) {
+        findings->backtick = reader->out;
     }
     copy_next(reader);
 }

@@ -12,6 +12,7 @@
 struct environment_findings {
     bool has_substitution; /* the value has $ or ` outside single quotes */
     const char *reference; /* points to a $ in the decoded value that a shell would expand; NULL: none */
+    const char *backtick;  /* likewise, the first ` */
     bool has_comment;
     bool has_shell_syntax; /* outside quotes, the value has a second word, an operator, a quote or a leading ~ */
 };

@@ -14,6 +14,18 @@
 #include "run/spec/environment_file.h"
 #include "shared/system/environment_syntax.h"
 
+static void assert_sets(const char *content, const char *variable)
+{
+    struct environment_file file = {0};
+    char text[128];
+    (void)snprintf(text, sizeof text, "%s", content);
+    assert_true(environment_file_parse(&file, text));
+    assert_int_equal(file.variables.count, 1);
+    assert_string_equal(file.variables.list[0], variable);
+    assert_int_equal(file.faults.count, 0);
+    environment_file_close(&file);
+}
+
 static void test_each_text_sets_one_variable(void **state)
 {
     (void)state;
@@ -31,6 +43,8 @@ static void test_each_text_sets_one_variable(void **state)
         {"exported=1", "exported=1"},
         {"export BATON_HOLDER=$(hostname)\nBATON_X=1 # one\nBATON_Y: 1\nA=1", "A=1"},
         {"A=0 # old\nA=1", "A=1"},
+        {"A=\"~/x\"", "A=~/x"},
+        {"A='`hostname`; export A'", "A=`hostname`; export A"},
         {"A=#fff", "A=#fff"},
         {"A=x#y\\ #z", "A=x#y #z"},
         {"A=\"x # y\"", "A=x # y"},
@@ -41,14 +55,37 @@ static void test_each_text_sets_one_variable(void **state)
         {"export A=\"two words\" \r\n", "A=two words"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        struct environment_file file = {0};
-        char text[128];
-        (void)snprintf(text, sizeof text, "%s", rows[i][0]);
-        assert_true(environment_file_parse(&file, text));
-        assert_int_equal(file.variables.count, 1);
-        assert_string_equal(file.variables.list[0], rows[i][1]);
-        assert_int_equal(file.faults.count, 0);
-        environment_file_close(&file);
+        assert_sets(rows[i][0], rows[i][1]);
+    }
+}
+
+static void test_values_that_only_resemble_shell_syntax_are_kept(void **state)
+{
+    (void)state;
+    static const char *const rows[] = {
+        "A=$6$salt$AB_CD/x",
+        "A=$2y$10$abc/def",
+        "A=$argon2id$v=19$m=65536,t=3,p=4$c2FsdA$ab/c",
+        "A=$y$j9T$a/b",
+        "A=pa$$word",
+        "A=x$Foo9",
+        "A=$TRONG1",
+        "A=$aB3/x",
+        "A=`x7Q`k",
+        "A=~x7Q",
+        "A=MSSQL$SHOP_DB",
+        "A=$ORIGIN/../lib",
+        "A=/usr/$LIB/libjemalloc.so",
+        "A=$SYS/broker/#",
+        "A=$share/group/topic",
+        "A=https://example.org/$web/index.html",
+        "A=$remote_addr $status",
+        "A=Host(`shop`)",
+        "A=select * from `users`",
+        "A=Server=db; export Mode=all",
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        assert_sets(rows[i], rows[i]);
     }
 }
 
@@ -69,6 +106,15 @@ static void test_a_fault_stops_a_job_that_does_not_override_its_variable(void **
         {"A=$5${B:-x}", "A=line 1 has a $"},
         {"B=1\nA=$B/x", "A=line 2 has a $"},
         {"A=/opt:$PATH", "A=line 1 has a $"},
+        {"A=postgres://$DB_USER:$DB_PASS@db/x", "A=line 1 has a $"},
+        {"A=backup-$HOSTNAME", "A=line 1 has a $"},
+        {"A=$base/x", "A=line 1 has a $"},
+        {"A=/srv/$APP/data", "A=line 1 has a $"},
+        {"A=`hostname`", "A=line 1 has a $ or `"},
+        {"A=\"db-`date +%F`.sql\"", "A=line 1 has a $ or `"},
+        {"A=~/cache", "A=line 1 has a ~"},
+        {"A=a; export A", "A=line 1 has a value that a shell"},
+        {"A=\"a\";export A", "A=line 1 has a value that a shell"},
         {"A=$(cat /key)", "A=line 1 has a $"},
         {"A=1\nexport A=$B", "A=line 2 has a $"},
         {"export A='x'\"`y`\"", "A=line 1 has a $"},
@@ -138,6 +184,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_each_text_sets_one_variable),
+        cmocka_unit_test(test_values_that_only_resemble_shell_syntax_are_kept),
         cmocka_unit_test(test_a_fault_stops_a_job_that_does_not_override_its_variable),
         cmocka_unit_test(test_the_environment_of_a_unit_is_split_into_words),
         cmocka_unit_test(test_only_small_text_files_are_read),
