@@ -17,6 +17,7 @@ function generatorError() {
 
 /** @param {ChildProcess} child */
 async function succeeded(child) {
+    [child.stdout, child.stderr].forEach((pipe) => pipe?.readableFlowing === null && pipe.resume()); // a full pipe would block the child
     const [code, signal] = await once(child, "close");
     if (code !== 0) {
         throw new BatonError(`the child process that the function returned exited with ${code ?? signal}`);
@@ -72,12 +73,28 @@ function* partsOf(value) {
 /**
  * Resolves to `result` once all work in it has ended, or then rejects with the first failure.
  * @param {any} result
+ * @param {{seen: Set<object>, valuesLeft: number}} search shared with the searches in what its promises resolve to
  */
-async function finished(result) {
+async function finished(result, search = { seen: new Set(), valuesLeft: MOST_VALUES }) {
     /** @type {Promise<unknown>[]} */
-    const work = Array.isArray(result) ? result.filter(types.isPromise) : []; // as from items.map(async ...), however long
-    const objects = new Set(typeof result === "object" && result !== null ? [result] : []);
-    let valuesLeft = MOST_VALUES;
+    const work = [];
+    /** @type {object[]} */
+    const objects = [];
+    const visit = (/** @type {unknown} */ value) => {
+        if (typeof value !== "object" || value === null || search.seen.has(value)) {
+            return;
+        }
+        search.seen.add(value);
+        if (types.isPromise(value)) {
+            work.push(value.then((resolved) => finished(resolved, search)));
+        } else {
+            objects.push(value);
+        }
+    };
+    visit(result);
+    if (Array.isArray(result)) {
+        result.filter(types.isPromise).forEach(visit); // as from items.map(async ...), however long
+    }
     for (const object of objects) {
         const own = workOf(object);
         if (own) {
@@ -85,13 +102,10 @@ async function finished(result) {
             continue;
         }
         for (const part of partsOf(object)) {
-            if (types.isPromise(part)) {
-                work.push(part);
-            } else if (valuesLeft-- <= 0) {
+            if (!types.isPromise(part) && search.valuesLeft-- <= 0) {
                 break;
-            } else if (typeof part === "object" && part !== null) {
-                objects.add(part);
             }
+            visit(part);
         }
     }
     await Promise.allSettled(work);

@@ -1,6 +1,6 @@
 // What the conformance suite cannot express. test_node_package.py runs this with a real node at BATON_ENDPOINT.
 const assert = require("node:assert/strict");
-const { exec, execFileSync } = require("node:child_process");
+const { exec, execFileSync, spawn } = require("node:child_process");
 const { once } = require("node:events");
 const http = require("node:http");
 const net = require("node:net");
@@ -109,6 +109,7 @@ describe("baton-lock", { concurrency: true }, () => {
             [() => ({ nested: [[1], new Map([[1, fails()]])] }), RangeError],
             [() => [...Array(20_000).keys(), fails()], RangeError],
             [() => exec("exit 3"), /exited with 3/],
+            [() => [Promise.resolve(spawn("sh", ["-c", "seq 200000; exit 4"]))], /exited with 4/],
             [() => [{ then: never }], /Promise\.all/],
             [() => new PassThrough().pipe(new PassThrough()).resume(), /pipeline/],
         ];
@@ -123,7 +124,7 @@ describe("baton-lock", { concurrency: true }, () => {
         const [logger, unread] = [new PassThrough().resume(), new PassThrough().pipe(new PassThrough())];
         const instance = Object.assign(new (class {})(), { closed: new Promise(() => {}) });
         const value = { exited, written, logger, unread, instance, child: exec("true"), proxy: new Proxy({}, { get: () => never }), none: null };
-        Object.defineProperty(Object.assign(value, { value }), "getter", { get: never, enumerable: true });
+        Object.defineProperty(Object.assign(value, { value, promised: Promise.resolve(value) }), "getter", { get: never, enumerable: true });
         assert.equal((await baton.withLock(`${JOB_PREFIX}ordinary`, () => value)).value, value);
     });
 
