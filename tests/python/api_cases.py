@@ -157,6 +157,12 @@ class Sync(Case):
     def test_an_ordinary_result_is_left_alone(self) -> None:
         cycle, rows, pairs = [], iter("ab"), zip("ab", [1, 2])
         cycle.append(cycle)
+        joined, closed = (multiprocessing.Process(target=sys.exit, args=(code,)) for code in (3, 0))
+        for child in (joined, closed):
+            child.start()
+            child.join()
+        closed.close()
+        cycle += [joined, closed, threading.current_thread(), multiprocessing.current_process()]
         with open(__file__, encoding="utf-8") as file, subprocess.Popen(["false"]) as process:
             process.wait()
             for result in (cycle, rows, pairs, file, process, {"a": [1]}, unittest.mock.MagicMock(), [[[0] * 10**4] * 10**4] * 10**4):

@@ -27,6 +27,7 @@ _WRAPPERS = (zip, enumerate, itertools.chain, itertools.islice, type(iter(()))) 
 class _Kind(NamedTuple):
     is_running: Callable[[Any], bool]  # and will end without the caller's help
     result: Callable[[Any], object]  # raises the work's failure
+    is_work: Callable[[Any], bool] = lambda _: True  # False for a process that the function has seen end, and for the caller itself
 
 
 def _refusal(work: object, advice: str) -> UnfinishedWork:
@@ -45,6 +46,19 @@ def _refuse_coroutine(coroutine: Any) -> None:
 def _check_exit(code: int | None) -> None:
     if code:
         raise ChildProcessError(f"the process that the function returned has exited with {code}")
+
+
+def _is_side_thread(thread: Any) -> bool:
+    return thread not in (threading.current_thread(), threading.main_thread())
+
+
+def _is_open_child(process: Any) -> bool:
+    """The public `exitcode` would poll the process. `_popen` is None for this process, and for one that is closed or not started."""
+    return getattr(process._popen, "returncode", 0) is None
+
+
+def _popen_is_working(process: Any) -> bool:
+    return process.poll() is None and not (process.stdin or process.stdout or process.stderr)
 
 
 def _check_popen(process: Any) -> None:
@@ -71,9 +85,9 @@ _KINDS = {  # by name, because some of these modules are slow to import
     "builtins.coroutine": _Kind(lambda _: False, _refuse_coroutine),
     "concurrent.futures._base.Future": _FUTURE,
     "multiprocessing.pool.ApplyResult": _Kind(_pool_is_working, _pool_result),
-    "multiprocessing.process.BaseProcess": _Kind(lambda process: process.is_alive(), lambda process: _check_exit(process.exitcode)),
-    "subprocess.Popen": _Kind(lambda process: process.poll() is None and not (process.stdin or process.stdout or process.stderr), _check_popen),
-    "threading.Thread": _Kind(lambda thread: thread.is_alive(), lambda _: None),
+    "multiprocessing.process.BaseProcess": _Kind(lambda process: process.is_alive(), lambda process: _check_exit(process.exitcode), _is_open_child),
+    "subprocess.Popen": _Kind(_popen_is_working, _check_popen, lambda process: process.returncode is None),
+    "threading.Thread": _Kind(lambda thread: thread.is_alive(), lambda _: None, _is_side_thread),
 }
 
 
@@ -102,7 +116,7 @@ def _work_in(value: Any, sizes: tuple[int, ...] = SAMPLE_SIZES) -> list[tuple[An
         parts = (gc.get_referents(value),)
     else:
         kind = _kind_of(cls)
-        return [(value, kind)] if kind and getattr(value, "returncode", None) is None else []  # or the function has seen that process end
+        return [(value, kind)] if kind and kind.is_work(value) else []
     work = []
     for part in parts if sizes else ():
         if any(_work_in(item, sizes[1:]) for item in list(itertools.islice(part, sizes[0]))):  # a copy, because a thread may change it
