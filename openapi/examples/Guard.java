@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
@@ -43,7 +44,7 @@ public final class Guard {
     static final long PATIENCE_MS = Math.min(10_000, TTL_MS / 4); // until the service counts as unavailable
     static final long GRACE_MS = 5_000; // for the command to end, before the lock does
     static final long RELEASE_PATIENCE_MS = 60_000; // long enough for a restart of the cluster
-    static final int USAGE = 64, SKIPPED = 75, LOST = 76, NOT_GRANTED = 125; // exit codes; any other one is the command's
+    static final int USAGE = 64, SKIPPED = 75, LOST = 76, NOT_GRANTED = 125, TERMINATED = 143; // exit codes; any other one is the command's
 
     static HttpClient client;
     static final AtomicInteger TURN = new AtomicInteger(); // which endpoint is asked
@@ -221,7 +222,9 @@ public final class Guard {
         builder.environment().put("BATON_TOKEN", "" + held.token); // let what it writes to refuse a smaller one
         // The hook comes before the start, so that no signal leaves the command unguarded.
         CompletableFuture<Process> started = new CompletableFuture<>();
+        AtomicBoolean isSignalled = new AtomicBoolean();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> { // SIGHUP, SIGINT and SIGTERM
+            isSignalled.set(true);
             started.thenAccept(running -> end(running, false));
             try {
                 new CountDownLatch(1).await(PATIENCE_MS + GRACE_MS, TimeUnit.MILLISECONDS); // main() halts before
@@ -240,7 +243,7 @@ public final class Guard {
                 return null;
             }
         }
-        return process.exitValue();
+        return isSignalled.get() && process.exitValue() == 0 ? TERMINATED : process.exitValue(); // it was cut off
     }
 
     static String form(Map<String, String> fields) {

@@ -385,6 +385,7 @@ job=$! work=$!
 watch_command
 wait "$job"
 code=$?
+[ "$code" != 0 ] || [ "$signalled" != forwarded ] || give_up $TERMINATED 'a signal arrived' 'the command'
 if [ "$code" = 0 ]; then watch_background; else stop_all; fi
 release "$RELEASE_PATIENCE_MS" "exit_code=$code"
 exit "$code"

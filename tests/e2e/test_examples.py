@@ -196,7 +196,7 @@ class Scene:
 
     def is_told_to_end(self, guard):
         guard.process.send_signal(signal.SIGTERM)
-        guard.end(1)
+        guard.end(128 + signal.SIGTERM)
         equal((guard.read("ended"), last_run(self.node, guard)["outcome"]), ("TERM\n", "failed"), guard.language)
 
     def is_revoked(self, guard):
@@ -231,7 +231,7 @@ class Scene:
 
 
 RUN = 'echo "$BATON_TOKEN" >>"$HERE/ran"'
-WAIT = 'trap \'echo TERM >"$HERE/ended"; exit 1\' TERM; exec 3<>"$HERE/go"; echo >"$HERE/ran"; read -r _ <&3'
+WAIT = 'trap \'echo TERM >"$HERE/ended"; exit 0\' TERM; exec 3<>"$HERE/go"; echo >"$HERE/ran"; read -r _ <&3'
 # It begins to wait once the command has exited. timeout moves it to another process group.
 WAIT_IN_BACKGROUND = f"(while kill -0 $$ 2>&-; do sleep 0.1; done; exec timeout 5m sh -c {shlex.quote(WAIT)}) &"
 # Adopts orphans (PR_SET_CHILD_SUBREAPER) and leaves them as zombies, like the first process of many containers.
