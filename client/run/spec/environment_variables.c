@@ -37,7 +37,7 @@ static bool is_expansion(const struct parser *parser, const char *value, const c
     (void)snprintf(listed, sizeof listed, " %s ", name);
     bool is_word = len >= 3 && (dollar == value || !isalnum((unsigned char)dollar[-1])) &&
                    strstr(" ORIGIN LIB PLATFORM SYS share queue aws ", listed) == NULL;
-    bool is_upper = strspn(name, UPPER "_") == len;
+    bool is_upper = strspn(name, UPPER "_0123456789") == len;
     bool is_directory = dollar[len + 1] == '/' && (is_upper || (dollar == value && strspn(name, LOWER "_") == len));
     return (is_word && (is_directory || (is_upper && strchr(name, '_') != NULL))) ||
            strstr(" PATH HOME HOSTNAME USER LOGNAME PWD TMPDIR ", listed) != NULL ||

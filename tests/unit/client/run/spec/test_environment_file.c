@@ -107,6 +107,7 @@ static void test_a_fault_stops_a_job_that_does_not_override_its_variable(void **
         {"B=1\nA=$B/x", "A=line 2 has a $"},
         {"A=/opt:$PATH", "A=line 1 has a $"},
         {"A=postgres://$DB_USER:$DB_PASS@db/x", "A=line 1 has a $"},
+        {"A=s3://$S3_BUCKET/x", "A=line 1 has a $"},
         {"A=backup-$HOSTNAME", "A=line 1 has a $"},
         {"A=$base/x", "A=line 1 has a $"},
         {"A=/srv/$APP/data", "A=line 1 has a $"},
