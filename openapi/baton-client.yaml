@@ -1874,9 +1874,9 @@ paths:
         it matches the enforced timetable.
 
         After the first declaration, the current firing can still run, and no earlier one is recorded as missed. After a change of
-        expression or time zone, no instant more than 60 s before the change is due, or more than an hour if an acquire makes the
-        change. If no host has asked for a firing for 40 days, the timetable is deleted, unless it is enforced or the schedule has a
-        policy.
+        expression or time zone, no instant more than 60 s before the change is due. An acquire that makes the change may be up to an
+        hour late, unless a later firing has been granted. If no host has asked for a firing for 40 days, the timetable is deleted,
+        unless it is enforced or the schedule has a policy.
 
         An API token needs the role `lock`.
       parameters:

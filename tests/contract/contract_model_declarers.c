@@ -164,8 +164,8 @@ static bool is_served(const struct contract_model *model, const struct contract_
         }
         if (model_firing_is_granted(firing)) {
             served = true;
-        } else if (firing->reason != NULL &&
-                   (model_text_equal(firing->reason, "frozen") || model_text_equal(firing->reason, "service_down"))) {
+        } else if (!model_text_equal(firing->reason, "nobody_asked") &&
+                   !model_text_equal(firing->reason, "could_not_start")) {
             continue;
         } else if (model_firing_is_closed(firing) || model->wall_ms - planned_ms >= 15 * 60000) {
             served = set_wall_ms >= planned_ms;

@@ -125,8 +125,14 @@ static void install(struct contract_model *model, struct contract_schedule *sche
         model_text(timetable->unplanned_occurrence, "");
         model_text(timetable->unplanned_holder, "");
         const struct contract_facts *facts = &command->facts;
+        int64_t late_ms = MODEL_LATE_CHANGE_MS;
+        for (size_t i = 0; i < schedule->n_firings; i++) {
+            if (schedule->firings[i].planned_s > facts->instant_s && model_firing_is_granted(&schedule->firings[i])) {
+                late_ms = MODEL_CHANGE_MS;
+            }
+        }
         bool is_due = model->rules >= 11 && facts->rule == wanted->rule && facts->is_planned &&
-                      facts->instant_s * 1000 + MODEL_LATE_CHANGE_MS >= model->wall_ms;
+                      facts->instant_s * 1000 + late_ms >= model->wall_ms;
         timetable->changed_firing_s = is_due ? facts->instant_s : 0;
         for (size_t i = 0; i < timetable->n_declarers; i++) {
             timetable->declarers[i].is_outdated = false;

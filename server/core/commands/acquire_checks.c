@@ -430,7 +430,7 @@ static bool is_outside_window(const struct timetable_image *timetable, const str
 {
     return !facts->is_planned ||
            wall_ms >= firing_window_end_ms(&timetable->definition, facts->instant_s, facts->next_s) ||
-           timetable_change_voids(timetable, facts->instant_s);
+           ledger_change_voids(timetable, facts->instant_s);
 }
 
 static bool acquire_refuses_planned(struct acquisition *acquisition)

@@ -192,6 +192,18 @@ static void drop_unasked(struct lock_table *table)
     }
 }
 
+/* Returns how long before a change of the timetable the firing at `instant_s` may lie, and still be due for the acquire
+ * that makes the change. Once a later firing has been granted, a late start would only repeat the job. */
+static int64_t change_tolerance_ms(struct schedule_draft *draft, int64_t instant_s)
+{
+    for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s > instant_s; i++) {
+        if (firing_is_granted(&draft->firings[i])) {
+            return FIRING_CHANGE_MS;
+        }
+    }
+    return FIRING_LATE_CHANGE_MS;
+}
+
 static void note_change_of_instants(struct lock_table *table, const struct firing_facts *facts)
 {
     struct timetable_image *timetable = &table->draft.image.timetable;
@@ -200,10 +212,11 @@ static void note_change_of_instants(struct lock_table *table, const struct firin
     timetable->changed_wall_ms = table->numbers.wall_ms;
     timetable->unplanned_occurrence = (struct slice){0};
     timetable->unplanned_holder = (struct slice){0};
-    bool is_firing_due = firing_facts_hold(&table->draft.image, facts) && facts->is_planned &&
-                         facts->instant_s * 1000 >= table->numbers.wall_ms - FIRING_LATE_CHANGE_MS;
-    timetable->changed_firing_s =
-        is_firing_due && table->numbers.rules_version >= RULES_VERSION_OUTDATED_HOSTS ? facts->instant_s : 0;
+    bool is_firing_due =
+        table->numbers.rules_version >= RULES_VERSION_OUTDATED_HOSTS && firing_facts_hold(&table->draft.image, facts) &&
+        facts->is_planned &&
+        facts->instant_s * 1000 >= table->numbers.wall_ms - change_tolerance_ms(&table->draft, facts->instant_s);
+    timetable->changed_firing_s = is_firing_due ? facts->instant_s : 0;
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         table->draft.declarers[i].is_outdated = false; /* the host may have the new times */
     }

@@ -20,15 +20,16 @@ static bool is_own_firing(const struct timetable_image *timetable, const struct 
            (record->attempts > 0 && record->started_wall_ms >= timetable->changed_wall_ms);
 }
 
-/* Returns the timetable's newest firing that has been granted, or has gone without a grant for too long. NULL: none. A
- * firing that a pause or an outage has taken shows nothing about the hosts. */
+/* Returns the timetable's newest firing that has been granted, or has lacked a host for too long. NULL: none. A
+ * firing that was held back, as by a pause, a drain or an outage, shows nothing about the hosts. */
 static const struct firing_image *find_deciding_firing(struct schedule_draft *draft, int64_t wall_ms)
 {
     for (size_t i = 0; ledger_reach(draft, i); i++) {
         const struct firing_image *record = &draft->firings[i];
         bool is_over = firing_is_closed(record) || record->planned_s * 1000 <= wall_ms - UNSERVED_MS;
-        bool had_chance = record->reason != FIRING_REASON_FROZEN && record->reason != FIRING_REASON_SERVICE_DOWN;
-        bool decides = firing_is_granted(record) || (is_over && had_chance);
+        bool lacks_host =
+            record->reason == FIRING_REASON_NOBODY_ASKED || record->reason == FIRING_REASON_COULD_NOT_START;
+        bool decides = firing_is_granted(record) || (is_over && lacks_host);
         if (decides && is_own_firing(&draft->image.timetable, record)) {
             return record;
         }

@@ -127,7 +127,7 @@ struct acquire_command {
      *
      *   NO_TIMETABLE     the schedule has none
      *   NOT_READY        the facts were not computed from the timetable in force
-     *   OUTSIDE_WINDOW   the window has ended, or the timetable has changed since the instant (timetable_change_voids)
+     *   OUTSIDE_WINDOW   the window has ended, or the timetable has changed since the instant (ledger_change_voids)
      *   TIMETABLE_OUTDATED  the host is outdated, and means a firing that the timetable lacks (ledger/outdated.h)
      *
      * Where the result would be one of the last two, OCCURRENCE_DONE or ATTEMPTS_EXHAUSTED, the table tries the oldest

@@ -23,7 +23,7 @@
  * long before the change. */
 #define FIRING_CHANGE_MS         60000
 /* From feature version 11 on, so is the firing of the acquire that makes the change, if it lies at most this long
- * before. A script may sleep before it asks, and would take a refusal for a skip. */
+ * before, and no later one has been granted. A script may sleep before it asks, and would take a refusal for a skip. */
 #define FIRING_LATE_CHANGE_MS    3600000
 #define FIRING_EARLY_MS          60000   /* a host with a correct clock may request a firing this early */
 #define FIRING_TRIGGER_WINDOW_MS 3600000 /* a trigger's window if the timetable has no `window_ms` */

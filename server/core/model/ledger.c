@@ -252,3 +252,9 @@ void ledger_trim(struct schedule_draft *draft, struct ledger_size most)
         }
     }
 }
+
+bool ledger_change_voids(const struct timetable_image *timetable, int64_t planned_s)
+{
+    return timetable->has_changed && planned_s * 1000 < timetable->changed_wall_ms - FIRING_CHANGE_MS &&
+           (timetable->changed_firing_s == 0 || planned_s != timetable->changed_firing_s);
+}

@@ -71,6 +71,8 @@ int64_t ledger_due_s(const struct schedule_image *image);
 size_t ledger_count_triggers(const struct schedule_image *image); /* counts the open or running triggers */
 /* Counts the open records to which LIMIT_OPEN_FIRINGS applies. */
 size_t ledger_count_open(const struct schedule_image *image);
+/* Whether a change of the expression or zone came too long after the planned instant for that to be still due. */
+bool ledger_change_voids(const struct timetable_image *timetable, int64_t planned_s);
 
 /* ---- searching and changing the list ---- */
 

@@ -167,9 +167,3 @@ void timetable_append_times(struct buffer *text, const struct timetable_definiti
         buffer_printf(text, "'%.*s' in %.*s", SLICE_PRINT(definition->cron), SLICE_PRINT(definition->timezone));
     }
 }
-
-bool timetable_change_voids(const struct timetable_image *timetable, int64_t planned_s)
-{
-    return timetable->has_changed && planned_s * 1000 < timetable->changed_wall_ms - FIRING_CHANGE_MS &&
-           (timetable->changed_firing_s == 0 || planned_s != timetable->changed_firing_s);
-}

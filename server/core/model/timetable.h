@@ -246,7 +246,4 @@ struct timetable_image {
     int64_t changed_firing_s;
 };
 
-/* Whether a change of the expression or zone came too long after the planned instant for that to be still due. */
-bool timetable_change_voids(const struct timetable_image *timetable, int64_t planned_s);
-
 #endif

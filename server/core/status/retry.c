@@ -72,7 +72,7 @@ static bool schedule_has_open_firing(const struct schedule_image *image)
 {
     const struct timetable_image *timetable = &image->timetable;
     for (const struct firing_image *record = image->firings; record < image->firings + image->n_firings; record++) {
-        bool is_outdated = record->trigger == 0 && timetable_change_voids(timetable, record->planned_s);
+        bool is_outdated = record->trigger == 0 && ledger_change_voids(timetable, record->planned_s);
         if (firing_is_waiting(record) && !record->is_ahead && record->rerun_of_s == 0 && !is_outdated) {
             return true;
         }

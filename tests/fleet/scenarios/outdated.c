@@ -93,9 +93,10 @@ SCENARIO(a_script_that_sleeps_first_gets_the_first_firing_of_its_new_time)
     expect_int(run_script("a", "'cron': '0 1 * * *'"), 201);
     expect_int(run_script("b", "'cron': '0 1 * * *'"), 409);
     expect_firing("job", "01:00+1d", "{'state': 'succeeded'}");
+    expect_int(run_script("a", "'cron': '50 0 * * *'"), 409); /* the job has run since */
 }
 
-SCENARIO(a_pause_or_an_outage_does_not_undo_a_move)
+SCENARIO(a_pause_an_outage_or_a_drain_does_not_undo_a_move)
 {
     move_to_5();
     baton_ok("pause job --for 3h");
@@ -105,6 +106,11 @@ SCENARIO(a_pause_or_an_outage_does_not_undo_a_move)
     advance_by(3 * HOUR_MS);
     node_start(0);
     advance_by(21 * HOUR_MS);
+    expect_int(run_script("b", AT_3), 422);
+    baton_ok("drain a --for 3h");
+    advance_by(2 * HOUR_MS);
+    expect_int(run_script("a", AT_5), 409);
+    advance_by(22 * HOUR_MS);
     expect_int(run_script("b", AT_3), 422);
 }
 
