@@ -162,7 +162,7 @@ struct job_firing {
     bool is_awaited;         /* for a problem: the job could not start, and agents are trying again */
     bool has_expired;        /* for a run: its lock expired */
     bool is_unreturned;      /* for a problem: its lock expired during a reboot */
-    bool may_still_run;      /* for a problem: its script has lost the lock, and has not reported since */
+    bool may_still_run;      /* for a problem: the last script has lost its lock, and has not reported since */
     struct slice occurrence; /* for a run: its occurrence; absent: none */
     enum next_attempt next_attempt;
     struct expiring_lock blocking_lock; /* for a problem: the release=no lock that caused the miss */

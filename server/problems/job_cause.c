@@ -196,8 +196,10 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
     }
     buffer_printf(text, ".");
     if (problem->may_still_run) {
-        buffer_printf(text, " The job may still be running there, because baton cannot stop a script. Make sure that "
-                            "it has ended before you run it again.");
+        buffer_printf(text,
+                      " %s, because baton cannot stop a script. Make sure that it has ended before you run it again.",
+                      record->token != 0 ? "The job may still be running there"
+                                         : "An earlier run has lost its lock, and may still be going");
     }
     if (problem->view.is_result_unknown) {
         buffer_printf(text, " The run may have succeeded before the cluster was restored. Check on that host, and if "

@@ -83,6 +83,21 @@ static int64_t usual_delay_ms(const struct delays *delays, int64_t period_ms)
     return is_steady || is_far ? second_ms : longest_ms;
 }
 
+/* A host may be waiting for the run that holds the lock, as with `baton run --wait`. So the deadline `wall_ms` of a
+ * firing that such a run has blocked is postponed until that host has had time to start. */
+static int64_t postpone_for_blocking_run(const struct schedule_image *image, const struct firing_image *record,
+                                         int64_t wall_ms)
+{
+    int64_t free_wall_ms = wall_ms;
+    for (const struct run_image *run = image->runs; run < image->runs + image->n_runs; run++) {
+        if (run->token != record->token && run->acquired_wall_ms < wall_ms) {
+            int64_t end_ms = run->outcome == RUN_RUNNING ? record->window_end_ms : run->ended_wall_ms;
+            free_wall_ms = MAX(free_wall_ms, end_ms + STATUS_START_MS);
+        }
+    }
+    return free_wall_ms;
+}
+
 /* Returns the firing's deadline, or 0 if the ledger closes the firing before that. `every=1d` names no time of day, so
  * such a job has no deadline until its grants have shown when its hosts ask. */
 static int64_t deadline_wall_ms(struct schedule_draft *draft, const struct firing_image *record)
@@ -97,6 +112,9 @@ static int64_t deadline_wall_ms(struct schedule_draft *draft, const struct firin
         delay_ms = delays.ms[delays.n - 1];
     }
     int64_t wall_ms = planned_ms + delay_ms + STATUS_UNASKED_MS;
+    if (record->reason == FIRING_REASON_PREVIOUS_RUNNING) {
+        wall_ms = postpone_for_blocking_run(&draft->image, record, wall_ms);
+    }
     /* If the timetable was changed while the hosts still had time, they may have moved to the new times already. */
     int64_t changed_wall_ms = draft->image.timetable.changed_wall_ms;
     bool was_moved = changed_wall_ms > planned_ms && changed_wall_ms < wall_ms;
@@ -105,8 +123,8 @@ static int64_t deadline_wall_ms(struct schedule_draft *draft, const struct firin
 
 /* ---- the firing ---- */
 
-/* Whether no host is waiting to start the firing: none has asked, or those that did were refused, and don't wait out
- * such a refusal. A record keeps its reason while its first attempt runs. */
+/* Whether no host is waiting to start the firing: none has asked, or those that did were refused, and by default
+ * give up then. A record keeps its reason while its first attempt runs. */
 static bool firing_is_unattended(const struct schedule_image *image, const struct firing_image *record)
 {
     return record->reason == FIRING_REASON_NOBODY_ASKED || record->reason == FIRING_REASON_SERVICE_DOWN ||

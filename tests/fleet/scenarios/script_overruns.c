@@ -108,6 +108,16 @@ SCENARIO(no_trigger_is_advised_until_an_expired_script_has_reported)
     expect_json(http("GET /status/backup"), "{'next_commands': ['baton trigger backup']}");
 }
 
+SCENARIO(a_later_miss_does_not_hide_a_script_that_may_still_run)
+{
+    advance_to("03:00:01");
+    acquire("backup", "'timetable': {'cron': '0 */2 * * *', 'window_ms': 5400000}");
+    advance_to("05:40");
+    expect_json(http("GET /status/backup"),
+                "{'cause': {'code': 'nobody_asked'}, 'next_commands': ['baton history backup']}");
+    expect_contains(cause_of("backup"), "An earlier run has lost its lock, and may still be going");
+}
+
 SCENARIO(nothing_claims_that_a_stop_kills_a_script)
 {
     http("PUT /schedules/backup {'estimated_duration_ms': 60000}");

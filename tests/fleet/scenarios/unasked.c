@@ -111,6 +111,22 @@ SCENARIO(a_firing_that_its_hosts_were_refused_has_the_same_deadline)
     expect_text(state_at("06:31", "sync"), "ok");
 }
 
+SCENARIO(a_host_that_waits_for_the_previous_run_raises_no_alarm)
+{
+    advance_to("03:00:01");
+    json_int_t token = take("sync", EVERY_3H);
+    advance_to("03:30"); /* so that the runs below are not stuck */
+    succeed("sync", token);
+    advance_to("05:55");
+    token = peer_acquire("sync", "");
+    advance_to("06:00:01");
+    baton_start("b", "run sync --cron '0 */3 * * *' --timezone UTC --wait 1h -- work 5m");
+    expect_text(state_at("06:30", "sync"), "ok");
+    peer_release("sync", token, "abandoned");
+    expect_text(state_at("06:32", "sync"), "ok");
+    expect_firing("sync", "06:00", "{'state': 'running'}");
+}
+
 SCENARIO(runs_for_dates_before_the_timetable_are_neither_late_nor_the_usual_time)
 {
     static const char *const dates[] = {"2027-02-20T03:00:00Z", "2027-02-21T03:00:00Z", "2027-02-28T03:00:00Z"};
