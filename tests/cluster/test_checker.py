@@ -148,6 +148,7 @@ class Service:
         self.random, self.mistake = random.Random(seed), mistake
         self.held, self.token, self.lines, self.runs = {}, 0, [], {}
         turns = [(self.random.random(), client, 0, None) for client in range(clients)]  # by the moment of the decision
+        heapq.heapify(turns)
         names = (f"h{n}" for n in itertools.count())
         while len(self.lines) < requests:
             at, client, sent, job = heapq.heappop(turns)
@@ -206,6 +207,6 @@ def test_what_a_right_service_answers_is_never_refused():
         lines = Service(seed, 500).lines
         found = refusal(lines)
         check(found is None, f"seed {seed}: {found}")
-    lines = Service(time.time_ns(), 10000).lines
+    lines = Service(4663, 10000).lines  # its first requests contradict each other unless they are decided in the order of time
     equal(refusal(lines), None, "10,000 requests")
     return f"20,000 requests in {time.monotonic() - began:.1f} s"
