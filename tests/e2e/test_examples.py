@@ -194,10 +194,13 @@ class Scene:
 
     # ---- those whose command waits ----
 
-    def is_told_to_end(self, guard):
+    def is_told_to_end(self, guard, code=128 + signal.SIGTERM):
         guard.process.send_signal(signal.SIGTERM)
-        guard.end(128 + signal.SIGTERM)
+        guard.end(code)
         equal((guard.read("ended"), last_run(self.node, guard)["outcome"]), ("TERM\n", "failed"), guard.language)
+
+    def passes_on_its_failure_after_a_signal(self, guard):
+        self.is_told_to_end(guard, 3)
 
     def is_revoked(self, guard):
         revoke = {"actor": "alice", "reason": "wanted"}
@@ -406,15 +409,16 @@ def guard_commands(languages):
             at_once((step, scene.guards(script)))
         at_once((scene.is_unavailable, scene.guards(RUN)), (scene.trusts_no_stranger, scene.guards(RUN)), (scene.meets_an_impostor, scene.guards(RUN)))
         told, revoked, surviving, stopped = (scene.guards(WAIT) for _ in range(4))
-        everybody = [*told, *revoked, *surviving, *stopped]
+        failing = scene.guards(WAIT.replace("exit 0", "exit 3"))
+        everybody = [*told, *failing, *revoked, *surviving, *stopped]
         for guard in everybody:
             guard.start()
         for guard in everybody:
             wait_for(lambda: guard.read("ran"), f"{guard.language} runs it")  # noqa: B023: used at once
         cluster.nodes[0].kill()
         cluster.wait_ready(cluster.nodes[1:])
-        at_once((scene.is_told_to_end, told), (scene.is_revoked, revoked), (scene.survives_a_node, surviving),
-                (scene.is_granted, scene.guards(RUN)))  # fmt: skip
+        at_once((scene.is_told_to_end, told), (scene.passes_on_its_failure_after_a_signal, failing), (scene.is_revoked, revoked),
+                (scene.survives_a_node, surviving), (scene.is_granted, scene.guards(RUN)))  # fmt: skip
         cluster.nodes[1].kill()
         expiries = [scene.expiry(guard, "?consistency=stale") for guard in stopped]
         cluster.kill()
