@@ -274,7 +274,15 @@ bool firing_awaits_reboot(const struct lock_table *table, const struct firing_im
     if (!firing_is_waiting(record) || scope_of(table, record) != SCOPE_OWN_HOSTS) {
         return false;
     }
-    int64_t end_ms = hold_end_ms(table, SCOPE_OWN_HOSTS, request_span(table, record));
+    struct wall_span span = request_span(table, record);
+    /* No host waits for a skip to end, so only a host that the reboot kept from asking on time still has a chance.
+     * Before feature version 9, apply uses this function too. */
+    uint64_t on_time_ms = table->draft.image.timetable.info.first_request_within_ms;
+    if (record->reason == FIRING_REASON_SKIPPED && record->trigger == 0 && on_time_ms != 0 &&
+        table->numbers.rules_version >= RULES_VERSION_TICK_REASONS) {
+        span.to_ms = MIN(span.to_ms, record->planned_s * 1000 + (int64_t)on_time_ms);
+    }
+    int64_t end_ms = hold_end_ms(table, SCOPE_OWN_HOSTS, span);
     return end_ms != 0 && table->numbers.wall_ms < end_ms + RETURN_MS;
 }
 

@@ -211,6 +211,22 @@ SCENARIO(a_reboot_revives_no_firing_that_was_lost_or_paused)
     expect_firing("lost", "02:58", "{'reason': 'nobody_asked'}");
 }
 
+/* Host a starts late, and so leaves out the firing that host b has skipped. Its reboot begins only afterwards. */
+SCENARIO(a_later_reboot_revives_no_firing_that_another_host_has_skipped)
+{
+    const char *job = "- {job: backup, cron: '58 2 * * *', window: 1h, skip_if: is-replica, shell: work 1s}\n";
+    program_install("a", "is-replica", 100, 1);
+    program_install("b", "is-replica", 100, 0);
+    struct agent *a = start("a", format(PATCH "%s", job));
+    start("b", format("jobs:\n%s", job));
+    agent_stop(a);
+    advance_to("02:59:50");
+    agent_launch(a);
+    reboot_until(a, "03:04");
+    advance_to("03:10");
+    expect_firing("backup", "02:58", "{'state': 'open', 'pending_reason': 'skipped'}");
+}
+
 SCENARIO(a_window_that_closes_during_a_reboot_is_a_problem)
 {
     reboot_until(start("a", PATCH "- {job: backup, cron: '2 3 * * *', window: 2m, shell: work 1s}\n"
