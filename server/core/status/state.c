@@ -57,10 +57,8 @@ uint64_t outage_grace_end_ms(const struct derivation *derivation, int64_t due_wa
 
 bool return_is_overdue(struct derivation *derivation, int64_t due_wall_ms)
 {
-    int64_t left_ms = due_wall_ms - derivation->now.wall_ms;
-    uint64_t now_ms = derivation->now.now_ms;
-    uint64_t due_ms = left_ms > 0 ? now_ms + (uint64_t)left_ms : outage_grace_end_ms(derivation, due_wall_ms);
-    return derivation_has_reached(derivation, now_ms, due_ms);
+    return derivation_has_reached_wall(derivation, due_wall_ms) &&
+           derivation_has_reached(derivation, derivation->now.now_ms, outage_grace_end_ms(derivation, due_wall_ms));
 }
 
 /* Whether an agent that declared the timetable has since dropped the job from its list. The caller must not cache its
