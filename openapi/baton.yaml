@@ -7255,7 +7255,7 @@ components:
           oneOf: [{$ref: "#/components/schemas/Round"}, {type: "null"}]
         next_commands:
           description: >-
-            The next step for its problem or halt, as in `next` of a problem. Absent if there is no advice,
+            The next step for its problem, its halt or its wait for a parent, as in `next` of a problem. Absent if there is no advice,
             and empty if there is only an `alternative`.
           type: array
           maxItems: 64

@@ -70,7 +70,8 @@ struct waiting_firing {
     int64_t at_s;     /* its instant (a rerun: the original's); 0: assume a trigger opened now */
     uint64_t trigger; /* its trigger number; 0: it is a planned firing */
     bool is_rerun;
-    bool is_solo; /* it is a trigger for a single host of a rolling job */
+    bool is_solo;          /* it is a trigger for a single host of a rolling job */
+    bool waits_for_parent; /* it was last refused because of a job in `after` */
 };
 
 /* Whether a schedule is running, or will run without another trigger. */
@@ -456,8 +457,9 @@ struct parent_search {
     int64_t (*last_instant_s)(void *arg, const struct timetable_definition *definition, int64_t at_s);
     void *arg;
 };
-/* Sets `parent` and `is_rerun_blocked` in the cause of a failing job. It looks only at the jobs in `after`, and not at
- * their own parents. Of several that block the job, it prefers one that the operator can do something about. */
+/* Sets `parent` and `is_rerun_blocked` in the cause of a job that is failing, or that has no problem and waits for a
+ * parent. It looks only at the jobs in `after`, and not at their own parents. Of several that block the job, it prefers
+ * one that the operator can do something about. */
 void status_find_parent(struct lock_table *table, const struct parent_search *search, struct job_status *child);
 
 /* Makes the summary collect the causes for a new acknowledgement. Call it before the first step. */

@@ -1,4 +1,4 @@
-/* The rules (job_rules.h) for a failing job that needs another run: its own, or first that of a parent. */
+/* The rules (job_rules.h) for a job that needs another run: its own, or first that of a parent. */
 #include "problems/job_rules.h"
 
 /* ---- reruns ---- */
@@ -80,7 +80,7 @@ bool job_waits_for_parent(const struct job_status *job)
 static void advise_for_parent(struct advice *advice, const struct job_status *job)
 {
     const struct blocking_parent *parent = &job->cause.parent;
-    if (parent->has_problem || parent->is_hidden) {
+    if (parent->has_problem || parent->is_hidden || parent->pending.firing.waits_for_parent) {
         advice_set(advice, (struct advised_action){ADVISE_STATUS, .job = parent->id});
     } else {
         advice_set(advice, (struct advised_action){ADVISE_TRIGGER, .job = parent->id, .remaining = parent->has_round});
@@ -138,7 +138,7 @@ static void advise_without_agent(struct advice *advice, const struct job_status 
 /* ---- the rules ---- */
 
 const struct rule job_run_rules[] = {
-    {"waits for a parent", FAILING, job_waits_for_parent, advise_for_parent},
+    {"waits for a parent", ANY_STATE, job_waits_for_parent, advise_for_parent},
     {"script has to run", FAILING, job_needs_script, advise_for_script},
     {"overdue", FAILING, is_overdue, advise_for_overdue},
     {"rerun", FAILING, can_be_rerun, advise_rerun},

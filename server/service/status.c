@@ -95,8 +95,6 @@ static bool find_job(struct service *service, const struct job_summary *summary,
     bool is_job = status_of_job(replica_table(service->replica), summary, now, job);
     if (is_job) {
         job->cause.certificate_expired_s = service_certificate_lapse_s(service, silence_wall_ms(job));
-    }
-    if (is_job && job->state == JOB_FAILING) {
         const struct parent_search search = {.permit = summary->permit,
                                              .rerun_s = job_firing_to_rerun_s(job),
                                              .now = now,

@@ -48,6 +48,7 @@ static struct status *status_parse(int exit_code, const char *output)
             }
         }
     }
+    operator_read_on(findings);
     status.findings = copy_of(findings, (status.finding_count + 1) * sizeof *findings);
     return copy_of(&status, sizeof status);
 }

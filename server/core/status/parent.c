@@ -52,17 +52,18 @@ static bool job_holds_lock(struct lock_table *table, struct slice job)
 
 /* Finds out whether `job` is waiting to run. For a rolling job, the result is that of the first undrained host that is
  * waiting, among at most STEP_SCHEDULES hosts. */
-static struct pending_run job_find_pending_run(struct derivation *derivation, const struct blocking_parent *job)
+static struct pending_run job_find_pending_run(struct lock_table *table, struct slice job, struct status_time now)
 {
-    if (!job->is_rolling) {
-        return schedule_find_pending_run(derivation, job->id);
+    struct derivation derivation = {.table = table, .now = now};
+    if (!job_is_rolling(table, job)) {
+        return schedule_find_pending_run(&derivation, job);
     }
     struct pending_run pending = {0};
     bool may_be_waiting = false;
-    struct pool_cursor at = pool_seek(derivation->table, pool_of(POOL_UNDRAINED, job->id), 0);
+    struct pool_cursor at = pool_seek(table, pool_of(POOL_UNDRAINED, job), 0);
     const struct pool_mark *mark;
     for (size_t n = 0; !pending.is_waiting && n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
-        pending = schedule_find_pending_run(derivation, mark->entry->id);
+        pending = schedule_find_pending_run(&derivation, mark->entry->id);
         may_be_waiting |= pending.may_be_waiting;
     }
     pending.may_be_waiting = may_be_waiting;
@@ -117,7 +118,7 @@ static struct blocking_parent parent_describe(struct lock_table *table, const st
     job.has_round =
         job.is_rolling && newest_round_s(table, id) == instant_s && !round_is_followed_by_rerun(table, id, instant_s);
     job.may_still_run = table_open_draft(table, id) != NULL && job_may_still_run(table);
-    job.pending = job_find_pending_run(&(struct derivation){.table = table, .now = search->now}, &job);
+    job.pending = job_find_pending_run(table, id, search->now);
     job.pending.is_running = job_holds_lock(table, id);
     parent_find_hold(table, &job);
     return job;
@@ -170,6 +171,15 @@ void status_find_parent(struct lock_table *table, const struct parent_search *se
 {
     struct job_cause *cause = &child->cause;
     const struct slice after = child->constraints.after;
+    if (child->state != JOB_FAILING) {
+        bool may_wait = after.len > 0 && (child->state == JOB_OK || child->state == JOB_NEW);
+        const struct pending_run pending =
+            may_wait ? job_find_pending_run(table, child->id, search->now) : (struct pending_run){0};
+        if (!pending.firing.waits_for_parent) {
+            return;
+        }
+        cause->retry.pending = pending;
+    }
     if (cause->retry.pending.is_waiting) {
         cause->parent = firing_find_parent(table, search, after, cause->retry.pending.firing);
         return;

@@ -73,6 +73,8 @@ static struct pending_run draft_find_pending_run(struct derivation *derivation)
                 .trigger = record->trigger,
                 .is_rerun = record->rerun_of_s != 0,
                 .is_solo = record->is_solo,
+                .waits_for_parent =
+                    record->reason == FIRING_REASON_DEPENDENCY || firing_has_paused_parent(draft, record),
             };
         }
     }

@@ -40,7 +40,9 @@ SCENARIO(a_missed_child_shows_its_waiting_parent)
     advance_to("03:20");
     baton_ok("pause dump --for 20m");
     advance_to("04:40");
-    expect_json(http("GET /status/mail"), "{'next_commands': ['baton history copy']}");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton status copy']}");
+    expect_json(http("GET /status/copy"), "{'state': 'new', 'cause': null, 'next_commands': ['baton trigger dump']}");
+    expect_contains(output_of(baton("status copy")), "baton trigger dump");
     baton_ok("trigger dump --wait");
     advance_to("04:42");
     expect_firing("copy", "04:00", "{'state': 'succeeded'}");

@@ -203,6 +203,7 @@ static const struct row rows[] = {
       .round = &open_round}},
     {"waits for a parent", "baton status p", NULL, {CHILD, .cause.parent.has_problem = true}},
     {"waits for a parent", "baton status p", NULL, {CHILD, .cause.parent.is_hidden = true}},
+    {"waits for a parent", "baton status p", NULL, {CHILD, .cause.parent.pending.firing.waits_for_parent = true}},
     {"waits for a parent", "baton trigger p", NULL, {CHILD}},
     {"waits for a parent", "baton trigger p", NULL, {CHILD, WAITING}},
     {"waits for a parent", "baton trigger p --remaining", NULL, {CHILD, .cause.parent.has_round = true}},
