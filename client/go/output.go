@@ -17,12 +17,13 @@ var (
 	secretName = regexp.MustCompile(`(?i)PASS|PWD|SECRET|TOKEN|KEY`)
 	shellName  = regexp.MustCompile(`^(OLD)?PWD$`)
 	errorName  = regexp.MustCompile(`(Error|Exception)$`)
-	valueLabel = regexp.MustCompile(`(?i)([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})(=| = |[\\"']+ *: *| *: +)|Bearer +`)
+	valueLabel = regexp.MustCompile(`(?i)([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})(=| = |::|[\\"']* *: *)|Bearer +`)
 	quotedPart = regexp.MustCompile(`^(?:"(?:\\.|[^"\\\n])*|'(?:\\.|[^'\\\n])*)`)
 	plainPart  = regexp.MustCompile(`^\S*`)
 	pathStart  = regexp.MustCompile(`^["']?/`)
 	// A password may hold an unescaped @ or /, unless what precedes the / is a port.
 	urlPassword    = regexp.MustCompile(`(://[^\s/:]*:)(?:(?:\d*[^\s\d/@]|/)[^\s@]{0,256})?[^\s/]*@`)
+	dsnPassword    = regexp.MustCompile(`(:)\S+(@(?:[\w-]*\(|(?:tcp)?/))`) // MySQL's user:password@tcp(host)/database
 	escapeSequence = regexp.MustCompile(`\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\))`)
 	controlCode    = regexp.MustCompile(`[\x00-\x09\x0b-\x1f\x7f-\x9f\x{2028}-\x{202e}\x{2066}-\x{2069}]`)
 )
@@ -32,14 +33,14 @@ func plainText(text string) string {
 	return strings.TrimSpace(controlCode.ReplaceAllString(escapeSequence.ReplaceAllString(text, ""), " "))
 }
 
-// PWD is the shell's directory, but also an ODBC password. A colon also follows the name of an error, such as KeyError.
+// PWD is the shell's directory, but also an ODBC password. Colons also follow the names of errors, as in KeyError: and PKey::Error.
 func isHarmless(label, value string) bool {
 	parts := valueLabel.FindStringSubmatch(label)
 	name, separator := parts[1], parts[2]
 	if shellName.MatchString(name) {
 		return pathStart.MatchString(value)
 	}
-	return strings.Contains(separator, ":") && errorName.MatchString(name)
+	return separator == "::" || (strings.Contains(separator, ":") && errorName.MatchString(name))
 }
 
 // A value ends at white space outside its opening quotes. It may hold the next label, so values can overlap.
@@ -76,7 +77,7 @@ func maskSecrets(text string) string {
 			text = strings.ReplaceAll(text, secret, "***")
 		}
 	}
-	return maskValues(urlPassword.ReplaceAllString(text, "${1}***@"))
+	return dsnPassword.ReplaceAllString(maskValues(urlPassword.ReplaceAllString(text, "${1}***@")), "${1}***${2}")
 }
 
 // lastLines returns the last lines that fit; only a long one is cut.

@@ -10,10 +10,12 @@ const MAX_CAUSES = 4;
 const MIN_SECRET_LENGTH = 4;
 const SECRET_NAME = /PASS|PWD|SECRET|TOKEN|KEY/i;
 const SHELL_NAMES = ["PWD", "OLDPWD"];
-const LABEL = /([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})(=| = |[\\"']+ *: *| *: +)|Bearer +/gi;
+const LABEL = /([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})(=| = |::|[\\"']* *: *)|Bearer +/gi;
 const QUOTED = /^(?:"(?:\\.|[^"\\\n])*|'(?:\\.|[^'\\\n])*)/;
 /** A password may hold an unescaped @ or /, unless what precedes the / is a port. */
 const URL_PASSWORD = /(:\/\/[^\s/:]*:)(?:(?:\d*[^\s\d/@]|\/)[^\s@]{0,256})?[^\s/]*@/g;
+/** MySQL's user:password@tcp(host)/database */
+const DSN_PASSWORD = /(?<!\S)([^\s:]*:)\S+(@(?:[\w-]*\(|(?:tcp)?\/))/g;
 // eslint-disable-next-line no-control-regex
 const ESCAPE_SEQUENCE = /\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\))/g;
 const CONTROL = /(?!\n)[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
@@ -27,13 +29,13 @@ function plain(text) {
 }
 
 /**
- * PWD is the shell's directory, but also an ODBC password. A colon also follows the name of an error, such as TokenExpiredError.
+ * PWD is the shell's directory, but also an ODBC password. Colons also follow the names of errors, as in TokenExpiredError: and PKey::Error.
  * @param {string[]} label
  * @param {string} value
  * @returns {boolean}
  */
 function isHarmless([, name = "", separator = ""], value) {
-    return SHELL_NAMES.includes(name) ? /^["']?\//.test(value) : separator.includes(":") && /(Error|Exception)$/.test(name);
+    return SHELL_NAMES.includes(name) ? /^["']?\//.test(value) : separator === "::" || (separator.includes(":") && /(Error|Exception)$/.test(name));
 }
 
 /**
@@ -69,7 +71,7 @@ function masked(text) {
         .filter((secret) => secret.length >= MIN_SECRET_LENGTH)
         .sort((a, b) => b.length - a.length)
         .reduce((rest, secret) => rest.replaceAll(secret, "***"), text);
-    return maskedValues(withoutVariables.replace(URL_PASSWORD, "$1***@"));
+    return maskedValues(withoutVariables.replace(URL_PASSWORD, "$1***@")).replace(DSN_PASSWORD, "$1***$2");
 }
 
 /**

@@ -12,11 +12,12 @@ MAX_MESSAGE_BYTES = 1024
 MIN_SECRET_LENGTH = 4  # shorter values, such as "1" or "no", occur in any text
 SECRET_NAME = re.compile(r"PASS|PWD|SECRET|TOKEN|KEY", re.IGNORECASE)
 SHELL_NAMES = ("PWD", "OLDPWD")
-LABEL = re.compile(r"""([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})(=| = |[\\"']+ *: *| *: +)|Bearer +""", re.IGNORECASE)
+LABEL = re.compile(r"""([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})(=| = |::|[\\"']* *: *)|Bearer +""", re.IGNORECASE)
 QUOTED = re.compile(r""""(?:\\.|[^"\\\n])*|'(?:\\.|[^'\\\n])*""")
 SPACE = re.compile(r"\s")
 # A password may hold an unescaped @ or /, unless what precedes the / is a port.
 URL_PASSWORD = re.compile(r"(://[^\s/:]*:)(?:(?:\d*[^\s\d/@]|/)[^\s@]{0,256})?[^\s/]*@")
+DSN_PASSWORD = re.compile(r"(?<!\S)([^\s:]*:)\S+(@(?:[\w-]*\(|(?:tcp)?/))")  # MySQL's user:password@tcp(host)/database
 ESCAPE_SEQUENCE = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\))")
 CONTROL = re.compile(r"[\x00-\x09\x0b-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069]")
 
@@ -26,11 +27,11 @@ def _plain(text: str) -> str:
 
 
 def _is_harmless(label: re.Match[str]) -> bool:
-    """PWD is the shell's directory, but also an ODBC password. A colon also follows the name of an exception, such as KeyError."""
+    """PWD is the shell's directory, but also an ODBC password. Colons also follow the names of exceptions, as in KeyError: and PKey::Error."""
     name, separator = label.groups("")
     if name in SHELL_NAMES:
         return label.string.startswith(("/", '"/', "'/"), label.end())
-    return ":" in separator and name.endswith(("Error", "Exception"))
+    return separator == "::" or (":" in separator and name.endswith(("Error", "Exception")))
 
 
 def _masked_values(text: str) -> str:
@@ -55,7 +56,7 @@ def _masked(text: str) -> str:
     for secret in sorted(secrets, key=len, reverse=True):
         if len(secret) >= MIN_SECRET_LENGTH:
             text = text.replace(secret, "***")
-    return _masked_values(URL_PASSWORD.sub(r"\1***@", text))
+    return DSN_PASSWORD.sub(r"\1***\2", _masked_values(URL_PASSWORD.sub(r"\1***@", text)))
 
 
 def describe(error: BaseException) -> str:

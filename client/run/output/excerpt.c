@@ -149,9 +149,14 @@ static const char *skip_value(const char *at)
     return at + strcspn(at, " \t\n\v\f\r");
 }
 
+static bool is_name_character(char character)
+{
+    return isalnum((unsigned char)character) || character == '_' || character == '-';
+}
+
 static const char *find_name_before(const struct source *source, const char *end)
 {
-    while (end > source->bytes && (isalnum((unsigned char)end[-1]) || end[-1] == '_' || end[-1] == '-')) {
+    while (end > source->bytes && is_name_character(end[-1])) {
         end--;
     }
     return end;
@@ -185,8 +190,8 @@ static bool ends_with(const char *name, const char *end, const char *word)
     return (size_t)(end - name) >= strlen(word) && strncmp(end - strlen(word), word, strlen(word)) == 0;
 }
 
-/* Marks the secret values in NAME: value and "NAME":value. The name of an exception, such as KeyError, is exempt,
- * because the text after its colon is the cause of the error. */
+/* Marks the secret values in NAME:value, NAME: value and "NAME":value. The name of an exception, as in KeyError: and
+ * PKey::Error, is exempt, because the text after its colon is the cause of the error. */
 static void mark_fields(struct source *source)
 {
     for (const char *at = source->bytes; (at = find(source, at, ":", 1)) != NULL;) {
@@ -194,13 +199,12 @@ static void mark_fields(struct source *source)
         while (end > source->bytes && end[-1] == ' ') {
             end--;
         }
-        const char *last = end;
         while (end > source->bytes && (end[-1] == '"' || end[-1] == '\'' || end[-1] == '\\')) {
             end--;
         }
         const char *name = find_name_before(source, end);
         const char *value = at + strspn(at, " \t");
-        if ((end < last || value > at) && !ends_with(name, end, "Error") && !ends_with(name, end, "Exception")) {
+        if (strncmp(end, "::", 2) != 0 && !ends_with(name, end, "Error") && !ends_with(name, end, "Exception")) {
             mark_if_secret(source, name, (size_t)(end - name), value);
         }
     }
@@ -243,6 +247,31 @@ static void mark_urls(struct source *source)
     for (const char *at = source->bytes; (at = find(source, at, "://", 3)) != NULL;) {
         at += 3;
         mark_url(source, at);
+    }
+}
+
+/* Returns whether the address in a MySQL data source name starts at `at`. */
+static bool is_dsn_address(const char *at)
+{
+    const char *end = at;
+    while (is_name_character(*end)) {
+        end++;
+    }
+    return *end == '(' || *at == '/' || strncmp(at, "tcp/", 4) == 0;
+}
+
+/* Marks the password in MySQL's user:password@tcp(host)/database. It may hold any character but white space. */
+static void mark_dsns(struct source *source)
+{
+    const char *password = NULL;
+    for (const char *at = source->bytes; at < source->bytes + source->len; at++) {
+        if (isspace((unsigned char)*at)) {
+            password = NULL;
+        } else if (*at == ':' && password == NULL) {
+            password = at + 1;
+        } else if (*at == '@' && password != NULL && is_dsn_address(at + 1)) {
+            mark(source, password, at);
+        }
     }
 }
 
@@ -311,6 +340,7 @@ void excerpt_render_screen(const struct screen *screen, char *const *variables, 
         mark_fields(&source);
         mark_bearers(&source);
         mark_urls(&source);
+        mark_dsns(&source);
         if (screen->is_cut) {
             mark_cut_line(&source);
         }
