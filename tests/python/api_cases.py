@@ -196,6 +196,8 @@ class Sync(Case):
             ({"HTTPS_PROXY": "a", "https_proxy": ""}, "https://n.test", "a"),
             ({"all_proxy": "a", "NO_PROXY": "x .N.test"}, "http://a.n.test", None),
             ({"all_proxy": "a", "no_proxy": "n.test"}, "http://an.test", "a"),
+            ({"all_proxy": "a", "no_proxy": "*"}, "http://n.test", None),
+            ({"all_proxy": "a", "no_proxy": "x,*"}, "http://n.test", "a"),
         ):
             with unittest.mock.patch.dict(os.environ, variables, clear=True):
                 self.assertEqual(getattr(baton_client._config.Endpoint.parse(endpoint).proxy(), "hostname", None), proxy, variables)

@@ -52,10 +52,10 @@ def _first_variable(*names: str) -> str:
 
 
 def _matches(host: str, entry: str) -> bool:
-    """An entry of no_proxy is `*`, a domain, an address or a network."""
+    """An entry of no_proxy is a domain, an address or a network."""
     with contextlib.suppress(ValueError):  # the host or the entry is a name
         return ipaddress.ip_address(host) in ipaddress.ip_network(entry, strict=False)
-    return entry == "*" or f".{host.rstrip('.')}".endswith(f".{entry.strip('.')}")
+    return f".{host.rstrip('.')}".endswith(f".{entry.strip('.')}")
 
 
 @dataclass(frozen=True)
@@ -93,8 +93,8 @@ class Endpoint:
             return None
         names = ("https_proxy", "HTTPS_PROXY") if self.scheme == "https" else ("http_proxy",)
         url = _first_variable(*names, "all_proxy", "ALL_PROXY")
-        exceptions = re.sub(r"[][]", "", _first_variable("no_proxy", "NO_PROXY")).lower().replace(",", " ").split()
-        if not url or any(_matches(self.host.lower(), entry) for entry in exceptions):
+        exceptions = re.sub(r"[][]", "", _first_variable("no_proxy", "NO_PROXY")).lower().replace(",", " ")
+        if not url or exceptions == "*" or any(_matches(self.host.lower(), entry) for entry in exceptions.split()):
             return None
         proxy = urlsplit(url if "://" in url else f"http://{url}")
         if proxy.scheme != "http" or not proxy.hostname:
