@@ -158,11 +158,13 @@ class Connections {
     #http = new http.Agent(KEEP_ALIVE);
     /** @type {{agent: TunnelAgent, ca: string | undefined} | undefined} */
     #https;
-    #lastTurn = Promise.resolve();
+    /** @type {Promise<void> | undefined} only with TLS */
+    #lastTurn;
 
     /** @param {import("./config.js").Config} config */
     constructor(config) {
         this.config = config;
+        this.#lastTurn = config.endpoints.some(({ url }) => url.protocol === "https:") ? Promise.resolve() : undefined;
     }
 
     /** Parsing the CA file takes as long as a handshake, so connections share the result. A changed file gets new connections. */
@@ -179,9 +181,8 @@ class Connections {
      * connections of earlier ones, instead of each making a handshake. On a slow network none is free in time, and all connect.
      */
     takeTurn() {
-        const usesTls = this.config.endpoints.some(({ url }) => url.protocol === "https:");
         const [turn, until] = [this.#lastTurn, now() + MAX_TURN_WAIT_MS];
-        this.#lastTurn = turn.then(() => (usesTls && now() < until ? nextIteration() : undefined));
+        this.#lastTurn = turn?.then(() => (now() < until ? nextIteration() : undefined));
         return turn;
     }
 

@@ -2,8 +2,7 @@
 
 // Finds the unfinished work in a function's result, so that the run doesn't succeed before that work is done.
 
-const { ChildProcess } = require("node:child_process");
-const { once } = require("node:events");
+const { EventEmitter, once } = require("node:events");
 const { Stream } = require("node:stream");
 const { types } = require("node:util");
 const { BatonError, InvalidError } = require("./errors.js");
@@ -15,7 +14,7 @@ function generatorError() {
     return new InvalidError("a generator would run after the lock is released; guard a function that iterates over it");
 }
 
-/** @param {ChildProcess} child */
+/** @param {import("node:child_process").ChildProcess} child */
 async function succeeded(child) {
     [child.stdout, child.stderr].forEach((pipe) => pipe?.readableFlowing === null && pipe.resume()); // a full pipe would block the child
     const [code, signal] = await once(child, "close");
@@ -44,7 +43,8 @@ function workOf(value) {
     if (isBeingPiped(value)) {
         return Promise.reject(new InvalidError("a pipe would go on after the lock is released; await pipeline() of node:stream/promises"));
     }
-    return value instanceof ChildProcess && value.exitCode === null && value.signalCode === null ? succeeded(value) : undefined;
+    const isChild = value instanceof EventEmitter && value instanceof require("node:child_process").ChildProcess;
+    return isChild && value.exitCode === null && value.signalCode === null ? succeeded(value) : undefined;
 }
 
 /**

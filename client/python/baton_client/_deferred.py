@@ -91,13 +91,14 @@ _KINDS = {  # by name, because some of these modules are slow to import
 }
 
 
-def _is_asyncio_future(value: object) -> bool:
-    return hasattr(type(value), "_asyncio_future_blocking")
+def _is_asyncio_future(cls: type) -> bool:
+    """The test of `asyncio.isfuture`, without the slow import."""
+    return hasattr(cls, "_asyncio_future_blocking")
 
 
 @functools.lru_cache
 def _kind_of(cls: type) -> _Kind | None:
-    if hasattr(cls, "_asyncio_future_blocking"):
+    if _is_asyncio_future(cls):
         return _FUTURE
     if issubclass(cls, (Generator, AsyncGenerator)):
         return _LAZY
@@ -126,7 +127,7 @@ def _work_in(value: Any, sizes: tuple[int, ...] = SAMPLE_SIZES) -> list[tuple[An
 
 def _finish(work: Any, kind: _Kind) -> None:
     while kind.is_running(work):
-        if is_in_event_loop() or _is_asyncio_future(work):  # a wait would block the loop
+        if is_in_event_loop() or _is_asyncio_future(type(work)):  # a wait would block the loop
             if kind is _FUTURE:
                 work.cancel()
             raise _refusal(work, "guard an `async def` function")
@@ -155,7 +156,7 @@ async def finished_async(result: Any) -> Any:
     A cancellation is passed on to the futures, and raised once all work has ended: a thread would go on without the lock."""
     import asyncio
 
-    if inspect.isawaitable(result) and not _is_asyncio_future(result):
+    if inspect.isawaitable(result) and not _is_asyncio_future(type(result)):
         value = await result
         return value if value is result else await finished_async(value)  # a connection pool, for example, may be awaited again and again
     found, cancellation = _work_in(result), None
