@@ -51,6 +51,14 @@ SCENARIO(a_missed_child_shows_its_waiting_parent)
     baton_ok("status");
 }
 
+SCENARIO(a_child_without_a_problem_gets_no_advice_while_its_parent_runs)
+{
+    agent_start("a", "jobs: [{job: dump, " NIGHTLY ", shell: work 10m}, {job: copy, after: dump, shell: work 1s}]");
+    advance_to("03:05");
+    expect_firing("copy", "03:00", "{'pending_reason': 'dependency'}");
+    expect_lacks(output_of(baton("status copy")), "baton ");
+}
+
 /* `copy` has started after the first run of `dump`, so it does not wait for the second one, which fails. */
 SCENARIO(a_missed_child_of_a_running_parent_gets_no_trigger)
 {
