@@ -78,14 +78,15 @@ static void note_conflicts(const struct job_status *job, struct problem_list *li
     struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, job->id,
                                                  job->n_conflicts > 0 ? "timetables_differ" : "definitions_differ");
     size_t n_named = 0;
-    buffer_printf(&note->text, "%s on ",
-                  job->n_conflicts > 0 ? "The timetable or a constraint" : "The job's definition");
+    buffer_printf(&note->text, "%s ", job->n_conflicts > 0 ? "The timetable or a constraint" : "The job's definition");
     for (; n_named < STATUS_NAMED && slice_is_present(job->notes.differing[n_named]); n_named++) {
-        buffer_printf(&note->text, "%s%.*s", n_named > 0 ? ", " : "", SLICE_PRINT(job->notes.differing[n_named]));
+        buffer_printf(&note->text, "%s%.*s", n_named > 0 ? ", " : "on ", SLICE_PRINT(job->notes.differing[n_named]));
         problem_add_affected_host(note, job->notes.differing[n_named]);
     }
-    if (job->notes.n_differing > n_named) {
-        buffer_printf(&note->text, "%s%zu more", n_named > 0 ? " and " : "", job->notes.n_differing - n_named);
+    if (n_named == 0) {
+        buffer_printf(&note->text, "that was declared without a host");
+    } else if (job->notes.n_differing > n_named) {
+        buffer_printf(&note->text, " and %zu more", job->notes.n_differing - n_named);
     }
     if (job->n_conflicts > 0) {
         buffer_printf(&note->text, " differs from the one in force.");

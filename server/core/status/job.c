@@ -136,7 +136,9 @@ static bool describe_schedule(struct derivation *derivation, struct job_status *
     }
     describe_definition(derivation->table, status);
     job_find_notes(derivation, &status->history, &status->notes);
-    job_find_differing(derivation->table, status->id, &status->notes);
+    if (status->n_conflicts == 0) { /* otherwise the timetable in force decides which hosts differ, not the majority */
+        job_find_differing(derivation->table, status->id, &status->notes);
+    }
     bool is_drained = schedule_has_job(image) && drains_find(derivation->table, part_host(derivation->table)) != NULL;
     if (is_drained || overdue_derive(derivation, &status->overdue) != PART_OVERDUE) {
         status->overdue = (struct overdue){0};

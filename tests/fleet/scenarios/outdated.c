@@ -35,6 +35,27 @@ static void move_to_5(void)
     advance_by(22 * HOUR_MS);
 }
 
+SCENARIO(the_note_names_the_hosts_with_the_old_time_even_if_they_are_the_majority)
+{
+    struct agent *moved = agent_start("a", JOB_AT("3"));
+    agent_start("b", JOB_AT("3"));
+    agent_start("c", JOB_AT("3"));
+    advance_to("03:10");
+    agent_reload(moved, JOB_AT("5"));
+    advance_by(MINUTE_MS);
+    expect_json(http("GET /status/job"), "{'notes': [{'code': 'timetables_differ', 'hosts': ['b', 'c']}]}");
+}
+
+SCENARIO(the_note_says_so_if_a_differing_declaration_names_no_host)
+{
+    advance_to("03:00:01");
+    expect_int(run_script("a", AT_3), 201);
+    baton_ok("schedule set job --cron '0 5 * * *' --timezone UTC");
+    advance_by(24 * HOUR_MS);
+    expect_int(run_script("a", AT_3), 201);
+    expect_contains(baton_ok("status job"), "constraint that was declared without a host differs");
+}
+
 SCENARIO_WITH_NODES(a_script_with_the_old_time_is_refused_until_it_is_corrected, 3)
 {
     move_to_5();
