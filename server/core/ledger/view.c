@@ -28,6 +28,17 @@ struct firing_view firing_view_of(const struct schedule_draft *draft, const stru
     return view;
 }
 
+struct firing_view firing_read_view_of(const struct lock_table *table, const struct firing_image *record)
+{
+    struct firing_view view = firing_view_of(&table->draft, record);
+    view.awaits_reboot = firing_awaits_reboot(table, &view.record);
+    /* A record from before feature version 11 lacks this flag, but its run may still be there. */
+    const struct run_image *run = schedule_image_find_run(&table->draft.image, record->token);
+    view.record.lacks_result |= record->state == FIRING_SUCCEEDED && run != NULL && run_lacks_result(run);
+    lost_periods_annotate(&table->numbers, &view);
+    return view;
+}
+
 /* Only a parent's pause leaves a message. */
 bool firing_has_paused_parent(const struct schedule_draft *draft, const struct firing_image *record)
 {
@@ -148,9 +159,7 @@ size_t lock_table_firings(struct lock_table *table, struct slice schedule_id, si
     (void)table_open_draft(table, schedule_id);
     size_t n = 0;
     for (; n < max && ledger_reach(&table->draft, n); n++) {
-        views[n] = firing_view_of(&table->draft, &table->draft.firings[n]);
-        views[n].awaits_reboot = firing_awaits_reboot(table, &views[n].record);
-        lost_periods_annotate(&table->numbers, &views[n]);
+        views[n] = firing_read_view_of(table, &table->draft.firings[n]);
     }
     return n;
 }

@@ -5,6 +5,8 @@
 #include "core/store/table.h"
 
 struct firing_view firing_view_of(const struct schedule_draft *draft, const struct firing_image *record);
+/* The same for a read, with what only a reader needs. The record must be in `table->draft`. */
+struct firing_view firing_read_view_of(const struct lock_table *table, const struct firing_image *record);
 
 /* Whether the firing has the reason `frozen` because of a pause of a job in its `after`, and not of its own job. */
 bool firing_has_paused_parent(const struct schedule_draft *draft, const struct firing_image *record);

@@ -623,9 +623,7 @@ size_t job_recent_firings(struct lock_table *table, size_t most, struct job_firi
         return n;
     }
     for (; n < most && ledger_reach(draft, n); n++) {
-        firings[n] = (struct job_firing){.view = firing_view_of(draft, &draft->firings[n])};
-        firings[n].view.awaits_reboot = firing_awaits_reboot(table, &draft->firings[n]);
-        lost_periods_annotate(&table->numbers, &firings[n].view);
+        firings[n] = (struct job_firing){.view = firing_read_view_of(table, &draft->firings[n])};
     }
     return n;
 }

@@ -100,6 +100,17 @@ static void the_outcome_ended_closes_the_occurrence_but_is_no_success(void **sta
     fixture_close(&f);
 }
 
+static void a_firing_that_ended_under_version_10_is_read_as_lacking_a_result(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_under(&f, 10, MINUTELY);
+    firings_tick_at(&f, 0);
+    firings_run(&f, 0, RUN_ENDED);
+    assert_true(firings_record(&f, 0).record.lacks_result);
+    fixture_close(&f);
+}
+
 static void a_report_is_checked_and_kept_with_its_run(void **state)
 {
     (void)state;
@@ -292,6 +303,7 @@ int main(void)
         cmocka_unit_test(a_revoked_unconfirmed_grant_gives_its_attempt_back),
         cmocka_unit_test(a_late_success_stops_attempts_that_are_not_confirmed),
         cmocka_unit_test(the_outcome_ended_closes_the_occurrence_but_is_no_success),
+        cmocka_unit_test(a_firing_that_ended_under_version_10_is_read_as_lacking_a_result),
         cmocka_unit_test(a_report_is_checked_and_kept_with_its_run),
         cmocka_unit_test(no_more_messages_are_kept_than_the_limit_of_runs),
         cmocka_unit_test(the_retry_delay_counts_from_the_last_counted_attempt),
