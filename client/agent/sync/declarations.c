@@ -20,7 +20,7 @@ enum {
     RETRY_FIRST_MS = 250, /* the first backoff in an outage; it doubles up to 16 times this value */
     BLOCKED_MS = 10000,   /* the backoff when no declaration can succeed, as with an invalid token */
     REFUSED_MS = 300000,  /* the delay before a single rejected timetable is tried again */
-    DELAYED_MS = 30000,   /* for this long after an outage, a request that timed out may still arrive */
+    DELAYED_MS = 30000,   /* for this long, a request that got no response may still arrive */
     REREAD_DOUBLINGS = 6, /* how often the delay between two reads of an incomplete ledger doubles */
     PATH_BYTES = 5 * BATON_NAME_MAX + 64,
 };
@@ -240,6 +240,11 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
     declarations->backoff_until_ms = 0;
     declarations->failures = 0;
     state_save(sync, holder, timetables);
+}
+
+void declarations_doubt(struct sync *sync)
+{
+    sync->declarations.doubted_until_ms = clock_boot_ms() + DELAYED_MS;
 }
 
 void declarations_reconcile(struct sync *sync, const json_t *schedules)
@@ -539,8 +544,8 @@ static void withdraw_first(struct sync *sync)
         sync_warn(sync, "timetable not withdrawn", schedule, result.text);
     }
     clear_failures(&sync->declarations);
-    /* A PUT that timed out in a recent outage may still arrive and declare the timetable again, so repeat the
-     * withdrawal later. */
+    /* A recent PUT or lock request that got no response may still arrive and declare the timetable again, so repeat
+     * the withdrawal later. */
     if (clock_boot_ms() < sync->declarations.doubted_until_ms) {
         (void)json_array_append_new(sync->declarations.doubted, json_string(schedule));
     }

@@ -53,6 +53,7 @@ static bool take_over(struct sync *sync)
         reconfigure(sync, client, timetables);
     }
     if (doubted != NULL && sync->client != NULL) {
+        declarations_doubt(sync);
         declarations_reconcile(sync, doubted);
     }
     json_decref(doubted);

@@ -42,7 +42,7 @@ struct declarations {
     json_t *withdrawals;       /* timetables to withdraw: an array of [holder, schedule] */
     json_t *legacy;            /* maps each legacy id to its `legacy` object (see sync_configure) */
     bool needs_lookup;         /* the legacy ids must be looked up before anything is declared or withdrawn */
-    json_t *doubted;           /* schedules that were withdrawn just after an outage */
+    json_t *doubted;           /* schedules that a late request may declare again */
     uint64_t doubted_until_ms; /* when the `doubted` schedules are withdrawn a second time */
     uint64_t backoff_until_ms;
     uint64_t save_due_ms; /* when to repeat a failed write of the state file; else SYNC_NEVER */
@@ -126,6 +126,7 @@ enum baton_status sync_list_timetables(struct sync *sync, const char *query, syn
 void declarations_open(struct sync *sync);
 /* Switches to a new configuration. Call it while `sync->client` and `sync->timetables` are still the old ones. */
 void declarations_replace(struct sync *sync, const char *holder, json_t *timetables);
+void declarations_doubt(struct sync *sync); /* the next withdrawals are sent a second time */
 void declarations_reconcile(struct sync *sync, const json_t *schedules);
 void declarations_repeat(struct sync *sync); /* declares all timetables again, without "replace": false */
 /* Declares all timetables again. Those that the service has already accepted are sent with "replace": false, so they

@@ -223,3 +223,18 @@ SCENARIO(a_host_that_always_skips_can_drop_the_job_without_a_note_or_a_message)
     expect_silence();
     baton_ok("report --older-than 12m");
 }
+
+SCENARIO(a_late_lock_request_does_not_bring_a_removed_job_back)
+{
+    struct agent *agent = agent_start("db-1", JOBS(ROLLING("patch")));
+    proxy_hold("POST /acquisitions");
+    advance_to("03:00:05");
+    agent_reload(agent, JOBS(""));
+    advance_to("03:00:25");
+    expect(timetable_of("patch@db-1") == NULL);
+    proxy_pass();
+    advance_to("03:00:26");
+    expect(timetable_of("patch@db-1") != NULL);
+    advance_to("03:01");
+    expect(timetable_of("patch@db-1") == NULL);
+}
