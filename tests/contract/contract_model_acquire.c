@@ -841,6 +841,10 @@ static const char *decide(struct contract_model *model, const struct contract_co
         answer->field = "holder";
         return "invalid_field";
     }
+    if (model->rules >= 11 && schedule != NULL && command->has_stage && terms->turn.report.epoch == 0 &&
+        schedule->rolling.constraints.staging == CONTRACT_STAGE_REPORTED) {
+        terms->turn.report = (struct contract_stage_report){.epoch = 1, .stage = command->stage};
+    }
     if (command->body.lets_expire &&
         (model_attempts_allowed(model, schedule) > 1 || model_is_in_rolling_job(model, command->name))) {
         answer->field = "release";

@@ -125,6 +125,7 @@ bool acquire_refuses_skipped_turn(struct acquisition *acquisition);
 /* Sets `turn` and `is_retry`. Call it once the occurrence is known. */
 void acquire_find_turn(struct acquisition *acquisition);
 bool acquire_refuses_rebooting_host(struct acquisition *acquisition);
+void acquire_keep_first_stage(struct acquisition *acquisition);
 bool acquire_refuses_stage_report(struct acquisition *acquisition);
 bool acquire_refuses_stage(struct acquisition *acquisition);
 bool acquire_refuses_rollout(struct acquisition *acquisition);

@@ -744,9 +744,12 @@ void acquire_decide(struct acquisition *acquisition, bool no_growth)
         return;
     }
     acquire_open(acquisition);
-    bool is_decided = acquire_refuses_unknown(acquisition) || acquire_is_held_already(acquisition) ||
-                      acquire_is_repeat(acquisition) || acquire_refuses_other_host(acquisition) ||
-                      acquire_refuses_planned_expiry(acquisition) || acquire_refuses_ttl(acquisition) ||
+    if (acquire_refuses_unknown(acquisition) || acquire_is_held_already(acquisition) ||
+        acquire_is_repeat(acquisition) || acquire_refuses_other_host(acquisition)) {
+        return;
+    }
+    acquire_keep_first_stage(acquisition);
+    bool is_decided = acquire_refuses_planned_expiry(acquisition) || acquire_refuses_ttl(acquisition) ||
                       acquire_refuses_firing(acquisition) || acquire_refuses_rerun(acquisition) ||
                       acquire_refuses_time(acquisition) || acquire_refuses_replaced_firing(acquisition) ||
                       acquire_refuses_freeze(acquisition) || acquire_refuses_drain(acquisition) ||

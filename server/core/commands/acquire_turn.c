@@ -65,6 +65,18 @@ bool acquire_refuses_rebooting_host(struct acquisition *acquisition)
     return acquire_refuses_request(acquisition, is_rebooting, OUTCOME_HOST_REBOOTING);
 }
 
+/* An absent participant holds back later stages only if its stage is known. So its first stage is kept whatever becomes
+ * of the acquire. That stage is no report for a round. */
+void acquire_keep_first_stage(struct acquisition *acquisition)
+{
+    struct rolling_image *rolling = &acquisition->draft->image.rolling;
+    if (acquisition->table->numbers.rules_version >= RULES_VERSION_FIRST_STAGES && acquisition->command->has_stage &&
+        rolling->constraints.staging == STAGING_REPORTED && rolling->report.epoch == 0) {
+        rolling->report = (struct stage_report){.epoch = 1, .stage = acquisition->command->stage};
+        acquisition->has_new_report = true;
+    }
+}
+
 /* For a participant that reports its stage with each acquire: puts the report into the draft, and refuses the acquire
  * if its report is outdated or missing. A decline is not refused, and its report always counts as fresh, because a
  * decline never waits in the queue. */
@@ -79,7 +91,7 @@ bool acquire_refuses_stage_report(struct acquisition *acquisition)
     if (command->has_stage) {
         const struct stage_report report =
             stages_take_report(acquisition->table, &acquisition->turn, command->stage, is_decline);
-        acquisition->has_new_report =
+        acquisition->has_new_report |=
             report.epoch != stored->epoch || report.until_s != stored->until_s || report.stage != stored->stage;
         *stored = report;
         acquisition->turn.stage = report.stage;

@@ -195,6 +195,8 @@
 #define RULES_VERSION_MISSED_PARENTS     11u
 /* A child that came due in one parent's pause is refused for that pause, whatever its other parents do. */
 #define RULES_VERSION_PAUSED_PARENTS     11u
+/* A participant's first reported stage is stored even if its acquire is refused early, as for a pause. */
+#define RULES_VERSION_FIRST_STAGES       11u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -89,6 +89,24 @@ SCENARIO(a_stage_is_determined_anew_after_a_pause)
 
 #define WITHOUT_WINDOW(keys) "jobs: [{job: patch, " NIGHTLY ", hosts: each, shell: work 5m, " keys "}]"
 
+/* The canary has sent its stage only in the job's first round, which was paused. */
+SCENARIO(an_absent_canary_whose_only_requests_were_refused_holds_back_later_stages)
+{
+    static const char yaml[] = PATCH("on_error: continue, stage: is-stage, shell: work 5m");
+    set_stages("12");
+    struct agent *canary = agent_start("a", yaml);
+    agent_start("b", yaml);
+    pause_job("patch");
+    advance_to("03:05");
+    agent_stop(canary);
+    resume_job("patch");
+    advance_to("03:20");
+    expect_int(execution_count("work"), 0);
+    agent_launch(canary);
+    advance_to("03:40");
+    expect_runs("patch@a 03:00 on a at 03:20..03:21", "patch@b 03:00 on b next");
+}
+
 SCENARIO(a_host_that_a_pause_has_cost_its_turn_holds_no_stage_afterwards)
 {
     set_stages("0123");
