@@ -150,6 +150,16 @@ def test_schedule_rm_keeps_the_settings_that_a_host_has_declared():
     equal([stored[key] for key in ("enforced", "window_ms", "max_attempts", "conflicts")], [False, 3600000, 2, []], "after rm")
 
 
+def test_schedule_rm_resets_what_schedule_set_gave_without_enforced():
+    leader, _ = leader_and_follower()
+    client, job = Client(leader), unique("given")
+    client.done("schedule", "set", job, "--cron", "0 3 1 1 *", "--timezone", "UTC", "--window", "2h", "--attempts", "3")
+    equal(client.done("schedule", "rm", job), "", "rm without a policy")
+    stored = timetable(leader, job).json
+    equal([stored[key] for key in ("cron", "window_ms", "max_attempts")], ["0 3 1 1 *", None, 1], "after rm")
+    equal(client.refused("schedule", "rm", job), f"there is no policy for schedule {job}", "nothing is left to reset")
+
+
 def test_a_rolling_job_is_enforced_with_the_timetable_of_its_hosts():
     leader, _ = leader_and_follower()
     client, job = Client(leader), unique("enforce")

@@ -54,30 +54,46 @@ static void remove_from_all_hosts(struct request *request, const char *job, cons
     json_decref(response);
 }
 
-/* Returns the changes that undo an admin's settings, apart from the times and their zone. If a host has declared the
- * same timetable as the admin, the settings are the host's own, and stay. */
-static json_t *enforcement_resets(const json_t *timetable)
+static bool names_have_admin(const json_t *names)
 {
-    size_t declarers = json_array_size(json_object_get(timetable, "declarers"));
-    bool has_agreeing_host = declarers > json_array_size(json_object_get(timetable, "conflicts")) + 1;
-    return has_agreeing_host
-               ? json_pack("{s:n}", "enforced")
-               : json_pack("{s:n, s:n, s:n, s:n}", "enforced", "window_ms", "max_attempts", "retry_delay_ms");
+    size_t i = 0;
+    while (i < json_array_size(names) && json_string_length(json_array_get(names, i)) > 0) {
+        i++;
+    }
+    return i < json_array_size(names);
 }
 
-/* Gives an enforced timetable back to the job's hosts. The hosts of a rolling job each have a copy, so the job's own
- * timetable, which no host would serve, is removed. Returns the service's response, or NULL after an error. */
-static json_t *enforcement_end(struct request *request, const char *job, const json_t *timetable)
+/* Whether the timetable has a window, attempts or a retry delay that only an admin has declared. The service lists an
+ * admin's declaration under the name "". If a host has declared the same timetable, the settings are the host's own. */
+static bool has_settings_of_admin(const json_t *timetable)
 {
-    json_t *participants = rolling_participants(request, job);
-    json_t *resets = enforcement_resets(timetable);
+    const json_t *declarers = json_object_get(timetable, "declarers");
+    const json_t *conflicts = json_object_get(timetable, "conflicts");
+    bool has_settings = json_integer_value(json_object_get(timetable, "window_ms")) > 0 ||
+                        json_integer_value(json_object_get(timetable, "max_attempts")) > 1 ||
+                        json_integer_value(json_object_get(timetable, "retry_delay_ms")) > 0;
+    bool is_of_admin = json_is_true(json_object_get(timetable, "enforced")) ||
+                       (names_have_admin(declarers) && !names_have_admin(conflicts));
+    return has_settings && is_of_admin && json_array_size(declarers) <= json_array_size(conflicts) + 1;
+}
+
+/* Undoes what an admin has set in the timetable, apart from the times and their zone. The hosts of a rolling job each
+ * have a copy of an enforced timetable, so the job's own, which no host would serve, is removed. Returns the service's
+ * response, or NULL after an error. */
+static json_t *timetable_reset(struct request *request, const char *job, const json_t *timetable)
+{
+    bool is_enforced = json_is_true(json_object_get(timetable, "enforced"));
+    json_t *participants = is_enforced ? rolling_participants(request, job) : NULL;
+    json_t *resets = has_settings_of_admin(timetable)
+                         ? json_pack("{s:n, s:n, s:n, s:n}", "enforced", "window_ms", "max_attempts", "retry_delay_ms")
+                         : json_pack("{s:n}", "enforced");
     json_t *body = json_array_size(participants) == 0 ? schedule_timetable_body(timetable, resets) : NULL;
     json_t *response = NULL;
     if (request->code == 0) {
         response = request_fetch(request, body != NULL ? "PUT" : "DELETE",
                                  request_path("/schedules/", job, "/timetable"), body);
     }
-    if (response != NULL) {
+    if (response != NULL && is_enforced) {
         command_complain("the timetable of %s is no longer enforced: its hosts can change it again", job);
     }
     json_decref(body);
@@ -86,22 +102,22 @@ static json_t *enforcement_end(struct request *request, const char *job, const j
     return response;
 }
 
-/* Whether an admin has enforced this very timetable. That of one host of a rolling job is only a copy, and that of a
- * FleetLock group has no effect. */
-static bool is_enforced_by_admin(const json_t *timetable)
+/* Whether an admin has set something in this very timetable. That of one host of a rolling job is only a copy, and that
+ * of a FleetLock group has no effect. */
+static bool is_set_by_admin(const json_t *timetable)
 {
-    return json_is_true(json_object_get(timetable, "enforced")) &&
+    return (json_is_true(json_object_get(timetable, "enforced")) || has_settings_of_admin(timetable)) &&
            !json_is_true(json_object_get(timetable, "fleetlock")) &&
            !json_is_string(json_object_get(json_object_get(timetable, "constraints"), "job"));
 }
 
-/* Removes the job's policy, and ends the enforcement of its timetable. Having one of the two is enough. */
+/* Removes the job's policy, and what an admin has set in its timetable. Having one of the two is enough. */
 static void remove_rules(struct request *request, const char *job)
 {
     json_t *timetable = request_try(request, "GET", request_path("/schedules/", job, "/timetable"));
-    if (is_enforced_by_admin(timetable)) {
+    if (is_set_by_admin(timetable)) {
         json_t *policy = request_try(request, "DELETE", request_path("/schedules/", job, ""));
-        json_t *ended = request->code == 0 ? enforcement_end(request, job, timetable) : NULL;
+        json_t *ended = request->code == 0 ? timetable_reset(request, job, timetable) : NULL;
         request_print(request, request->code == 0 ? json_incref(policy != NULL ? policy : ended) : NULL, NULL);
         json_decref(ended);
         json_decref(policy);
@@ -164,7 +180,7 @@ int schedule_rm(int argc, char **argv)
         .records_actor = true,
         .arguments = "JOB",
         .about = "Removes the policy of a job, so that the defaults apply. It ends --enforced, and resets the window,\n"
-                 "attempts and retry delay that an admin has enforced. Locks, runs and the planned times remain.\n"
+                 "attempts and retry delay that only an admin has set. Locks, runs and the planned times remain.\n"
                  "It also ends the note about a job that was removed from all hosts.\n"
                  "The options cover all hosts of a rolling job. baton schedule delete is an alias.\n"
                  "\n"
