@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
+#include <unistd.h>
 
 #include "base/run_defaults.h"
 #include "lib/lock.h"
@@ -124,6 +125,16 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
 #define LONG_WAIT_ADVICE                                                                                               \
     "it still ran an hour after the command. Set max_runtime to wait longer, or children to stop or keep"
 
+/* exec reports a missing interpreter as if the program itself were missing. */
+static const char *advice_for_missing(const struct run *run, const char *command)
+{
+    bool is_path = command[0] == '/' || (strchr(command, '/') != NULL && run->options.spec.directory == NULL);
+    if (is_path && access(command, F_OK) == 0) {
+        return ". The file exists, so its interpreter is missing: check its first line, and save it with LF line ends";
+    }
+    return strcmp(command, "/bin/sh") == 0 ? NO_SHELL_ADVICE : "";
+}
+
 /* Writes to the report, and prints, an explanation of any ending that the exit code alone doesn't explain. */
 static void explain(struct run *run, const struct job_result *result)
 {
@@ -139,7 +150,7 @@ static void explain(struct run *run, const struct job_result *result)
     case JOB_NOT_FOUND:
     case JOB_NOT_EXECUTABLE:
         (void)snprintf(text, RUN_TEXT_BYTES, "%s can't be run: %s%s", command, strerror(result->error),
-                       result->end == JOB_NOT_FOUND && strcmp(command, "/bin/sh") == 0 ? NO_SHELL_ADVICE : "");
+                       result->end == JOB_NOT_FOUND ? advice_for_missing(run, command) : "");
         break;
     case JOB_NO_DIRECTORY:
         (void)snprintf(text, RUN_TEXT_BYTES, "%s can't be run in %s: %s", command, run->options.spec.directory,

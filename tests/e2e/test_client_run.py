@@ -67,6 +67,15 @@ def test_exit_codes():
             equal(node().status(schedule).json["held"], False, "the lock is free")
 
 
+def test_a_script_with_crlf_is_not_called_missing():
+    script = os.path.join(harness.ROOT, unique("crlf"))
+    with open(script, "wb") as file:
+        file.write(b"#!/bin/sh\r\ntrue\r\n")
+    os.chmod(script, 0o755)
+    run = Run(node(), fresh(), script, options=["--ttl", "20s"])
+    equal((run.wait(), "its interpreter is missing" in run.err), (127, True), run.err)
+
+
 def test_wrong_usage():
     schedule = fresh()
     for options in (["--ttl", "soon"], ["--signal", "NOSUCH"], ["--ttl", "10s", "--kill-after", "5s"], ["--ttl", "1s"], ["-E", "256"],
