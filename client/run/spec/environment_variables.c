@@ -21,7 +21,7 @@ struct parser {
 
 /* Guesses whether the author expected the $ at `dollar` in `value` to be expanded. Passwords and their hashes contain $
  * too, so $NAME without braces counts only if it is a well-known variable, one that the file has set earlier, or a word
- * of its own like $DB_USER, $APP/ or a leading $base/. The dynamic linker and MQTT have such words themselves. */
+ * of its own like $DB_USER, $APP/, /$APP or a leading $base/. The dynamic linker and MQTT have such words themselves. */
 static bool is_expansion(const struct parser *parser, const char *value, const char *dollar)
 {
     if (dollar[1] == '{') {
@@ -39,7 +39,8 @@ static bool is_expansion(const struct parser *parser, const char *value, const c
                    strstr(" ORIGIN LIB PLATFORM SYS share queue aws ", listed) == NULL;
     bool is_upper = strspn(name, UPPER "_0123456789") == len;
     bool is_directory = dollar[len + 1] == '/' && (is_upper || (dollar == value && strspn(name, LOWER "_") == len));
-    return (is_word && (is_directory || (is_upper && strchr(name, '_') != NULL))) ||
+    bool ends_path = dollar > value && dollar[-1] == '/' && dollar[len + 1] == 0;
+    return (is_word && (is_directory || (is_upper && (ends_path || strchr(name, '_') != NULL)))) ||
            strstr(" PATH HOME HOSTNAME USER LOGNAME PWD TMPDIR ", listed) != NULL ||
            words_get(&parser->assignments, name) != NULL;
 }

@@ -111,6 +111,7 @@ static void test_a_fault_stops_a_job_that_does_not_override_its_variable(void **
         {"A=backup-$HOSTNAME", "A=line 1 has a $"},
         {"A=$base/x", "A=line 1 has a $"},
         {"A=/srv/$APP/data", "A=line 1 has a $"},
+        {"A=/srv/$APP", "A=line 1 has a $"},
         {"A=`hostname`", "A=line 1 has a $ or `"},
         {"A=\"db-`date +%F`.sql\"", "A=line 1 has a $ or `"},
         {"A=~/cache", "A=line 1 has a ~"},
