@@ -87,7 +87,7 @@ static bool value_set(const struct usage *usage, const struct option_entry *entr
             at++;
         }
         if (at > 0 && at == entry->repeats_max) {
-            command_complain("%s can be given at most %d times", from, at);
+            command_complain(at == 1 ? "%s can be given only once" : "%s can be given at most %d times", from, at);
             return false;
         }
         entry->text[at] = value;

@@ -99,6 +99,8 @@ def test_bad_input_is_named_and_changes_nothing():
         (["--cron", "CRON_TZ=UTC @daily", "--timezone", "Asia/Tokyo"], {}, "remove one"),
         (["--every", "1500ms"], {}, "--every: "),
         (["--every", "1h", "--cron", "@daily"], {}, "both given"),
+        (["--cron", "0 3 * * *", "--cron", "0 15 * * *"], {}, "--cron can be given only once"),
+        (["--every", "1h", "--only-if", "false", "--only-if", "true"], {}, "--only-if can be given only once"),
         (["--every", "1h", "--occurrence", "@day"], {}, "remove --occurrence"),
         (["--every", "1h", "--estimate", "10m", "--window", "10m"], {}, "--window 10m is too short"),
         (["--every", "1h", "--attempts", "0"], {}, "--attempts"),
@@ -117,7 +119,8 @@ def test_bad_input_is_named_and_changes_nothing():
 
 
 def test_a_shell_operator_is_refused_unless_ssh_gets_it():
-    for command, code in [(["true", "&&", "false"], 64), (["true", "||", "ssh"], 64), (["true", "/bin/ssh", "db-1", "&&"], 0)]:
+    refused = [["true", "&&", "false"], ["true", "||", "ssh"], ["true", "/etc/ssh", "&&", "false"]]
+    for command, code in [*((command, 64) for command in refused), (["true", "/bin/ssh", "db-1", "&&"], 0)]:
         run = Run(node(), fresh(), *command, options=["--ttl", "1m"])
         equal((run.wait(), "use -c" in run.err), (code, code == 64), f"{command}: {run.err}")
 

@@ -99,11 +99,18 @@ bool spec_is_same(const struct spec *a, const struct spec *b, unsigned flags)
            (a->constraints.flags == b->constraints.flags && a->constraints.stage == b->constraints.stage);
 }
 
+/* Whether the word names the program ssh, and not just a file or directory such as /etc/ssh. */
+static bool is_ssh(const char *word, bool is_first)
+{
+    return strcmp(basename(word), "ssh") == 0 &&
+           (is_first || strchr(word, '/') == NULL || strstr(word, "bin/ssh") != NULL);
+}
+
 const char *spec_find_shell_operator(char *const *command)
 {
-    for (; *command != NULL && strcmp(basename(*command), "ssh") != 0; command++) {
-        if (strcmp(*command, "&&") == 0 || strcmp(*command, "||") == 0) {
-            return *command;
+    for (char *const *word = command; *word != NULL && !is_ssh(*word, word == command); word++) {
+        if (strcmp(*word, "&&") == 0 || strcmp(*word, "||") == 0) {
+            return *word;
         }
     }
     return NULL;
