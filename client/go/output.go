@@ -77,7 +77,7 @@ func maskSecrets(text string) string {
 			text = strings.ReplaceAll(text, secret, "***")
 		}
 	}
-	return dsnPassword.ReplaceAllString(maskValues(urlPassword.ReplaceAllString(text, "${1}***@")), "${1}***${2}")
+	return maskValues(dsnPassword.ReplaceAllString(urlPassword.ReplaceAllString(text, "${1}***@"), "${1}***${2}"))
 }
 
 // lastLines returns the last lines that fit; only a long one is cut.

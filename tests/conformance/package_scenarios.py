@@ -181,7 +181,7 @@ def test_report_output_sends_the_last_lines_masked(driver: Driver) -> None:
     check(text.endswith('{"password": *** DB_PWD=*** OLDPWD=/srv token: *** Bearer *** KeyError: id'), f"the end of {text!r}")
     text = reported('\n{"secret": {"password": "a b"}} bearer token: password: c key=pass="d e" UID=sa;PWD=f "PWD": "g" "PWD": "/srv"')
     check(text.endswith('{"secret": *** *** bearer *** *** *** key=*** UID=sa;PWD=*** "PWD": *** "PWD": "/srv"'), f"the end of {text!r}")
-    text = reported('\n{User:a Password:b} Key:"c d" PKey::Error u:p:@/s@tcp(db:3306)/app u:p@/app u:p@tcp/app app:1@sha256:2')
+    text = reported('\n{User:a Password:b} Key:"c d" PKey::Error u:p:@/s@tcp(db:3306)/app u:pkey=q@/app u:p@tcp/app app:1@sha256:2')
     check(text.endswith("{User:a Password:*** Key:*** PKey::Error u:***@tcp(db:3306)/app u:***@/app u:***@tcp/app app:1@sha256:2"), f"the end of {text!r}")
     equal(reported("€" * 400 + secret + "€" * 338 + "!"), "€€***" + "€" * 338 + "!", "a line that is cut where the secret was")
     check(reported("full: 9% & a+b?").endswith("full: 9% & a+b?"), "characters that a URL reserves are changed")

@@ -71,7 +71,7 @@ function masked(text) {
         .filter((secret) => secret.length >= MIN_SECRET_LENGTH)
         .sort((a, b) => b.length - a.length)
         .reduce((rest, secret) => rest.replaceAll(secret, "***"), text);
-    return maskedValues(withoutVariables.replace(URL_PASSWORD, "$1***@")).replace(DSN_PASSWORD, "$1***$2");
+    return maskedValues(withoutVariables.replace(URL_PASSWORD, "$1***@").replace(DSN_PASSWORD, "$1***$2"));
 }
 
 /**

@@ -56,7 +56,7 @@ def _masked(text: str) -> str:
     for secret in sorted(secrets, key=len, reverse=True):
         if len(secret) >= MIN_SECRET_LENGTH:
             text = text.replace(secret, "***")
-    return DSN_PASSWORD.sub(r"\1***\2", _masked_values(URL_PASSWORD.sub(r"\1***@", text)))
+    return _masked_values(DSN_PASSWORD.sub(r"\1***\2", URL_PASSWORD.sub(r"\1***@", text)))
 
 
 def describe(error: BaseException) -> str:
