@@ -54,27 +54,16 @@ static void remove_from_all_hosts(struct request *request, const char *job, cons
     json_decref(response);
 }
 
-static bool names_have_admin(const json_t *names)
-{
-    size_t i = 0;
-    while (i < json_array_size(names) && json_string_length(json_array_get(names, i)) > 0) {
-        i++;
-    }
-    return i < json_array_size(names);
-}
-
-/* Whether the timetable has a window, attempts or a retry delay that only an admin has declared. The service lists an
- * admin's declaration under the name "". If a host has declared the same timetable, the settings are the host's own. */
+/* Whether the timetable has a window, attempts or a retry delay, and no host has declared it. The service lists an
+ * admin's declaration under the name "". If a host has declared it too, the settings may be copies of the host's own,
+ * so they stay until that host declares its timetable again. */
 static bool has_settings_of_admin(const json_t *timetable)
 {
     const json_t *declarers = json_object_get(timetable, "declarers");
-    const json_t *conflicts = json_object_get(timetable, "conflicts");
-    bool has_settings = json_integer_value(json_object_get(timetable, "window_ms")) > 0 ||
-                        json_integer_value(json_object_get(timetable, "max_attempts")) > 1 ||
-                        json_integer_value(json_object_get(timetable, "retry_delay_ms")) > 0;
-    bool is_of_admin = json_is_true(json_object_get(timetable, "enforced")) ||
-                       (names_have_admin(declarers) && !names_have_admin(conflicts));
-    return has_settings && is_of_admin && json_array_size(declarers) <= json_array_size(conflicts) + 1;
+    bool has_host = json_array_size(declarers) > 1 || json_string_length(json_array_get(declarers, 0)) > 0;
+    return !has_host && (json_integer_value(json_object_get(timetable, "window_ms")) > 0 ||
+                         json_integer_value(json_object_get(timetable, "max_attempts")) > 1 ||
+                         json_integer_value(json_object_get(timetable, "retry_delay_ms")) > 0);
 }
 
 /* Undoes what an admin has set in the timetable, apart from the times and their zone. The hosts of a rolling job each
@@ -179,8 +168,9 @@ int schedule_rm(int argc, char **argv)
         .name = "schedule rm",
         .records_actor = true,
         .arguments = "JOB",
-        .about = "Removes the policy of a job, so that the defaults apply. It ends --enforced, and resets the window,\n"
-                 "attempts and retry delay that only an admin has set. Locks, runs and the planned times remain.\n"
+        .about = "Removes the policy of a job, so that the defaults apply, and ends --enforced. The window, attempts\n"
+                 "and retry delay are reset too, unless a host has declared the timetable. Then that host's values\n"
+                 "return with its next run, or when its agent restarts. Locks, runs and the planned times remain.\n"
                  "It also ends the note about a job that was removed from all hosts.\n"
                  "The options cover all hosts of a rolling job. baton schedule delete is an alias.\n"
                  "\n"
