@@ -28,13 +28,18 @@ struct firing_view firing_view_of(const struct schedule_draft *draft, const stru
     return view;
 }
 
+/* A record from before feature version 11 lacks the flag, but its run may still be there. */
+bool firing_lacks_result(const struct schedule_image *image, const struct firing_image *record)
+{
+    const struct run_image *run = schedule_image_find_run(image, record->token);
+    return record->lacks_result || (record->state == FIRING_SUCCEEDED && run != NULL && run_lacks_result(run));
+}
+
 struct firing_view firing_read_view_of(const struct lock_table *table, const struct firing_image *record)
 {
     struct firing_view view = firing_view_of(&table->draft, record);
     view.awaits_reboot = firing_awaits_reboot(table, &view.record);
-    /* A record from before feature version 11 lacks this flag, but its run may still be there. */
-    const struct run_image *run = schedule_image_find_run(&table->draft.image, record->token);
-    view.record.lacks_result |= record->state == FIRING_SUCCEEDED && run != NULL && run_lacks_result(run);
+    view.record.lacks_result = firing_lacks_result(&table->draft.image, record);
     lost_periods_annotate(&table->numbers, &view);
     return view;
 }

@@ -5,7 +5,9 @@
 #include "core/store/table.h"
 
 struct firing_view firing_view_of(const struct schedule_draft *draft, const struct firing_image *record);
-/* The same for a read, with what only a reader needs. The record must be in `table->draft`. */
+/* Whether the firing counts as succeeded although its holder reported no result. */
+bool firing_lacks_result(const struct schedule_image *image, const struct firing_image *record);
+/* firing_view_of for a read, with what only a reader needs. The record must be in `table->draft`. */
 struct firing_view firing_read_view_of(const struct lock_table *table, const struct firing_image *record);
 
 /* Whether the firing has the reason `frozen` because of a pause of a job in its `after`, and not of its own job. */
