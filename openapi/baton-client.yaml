@@ -12259,8 +12259,8 @@ components:
         round:
           $ref: '#/components/schemas/RoundOrNull'
         next_commands:
-          description: The next step for its problem, its halt or its wait for a parent, as in `next` of a problem. Absent if there
-            is no advice, and empty if there is only an `alternative`.
+          description: The next step for its problem or halt, as in `next` of a problem. For a single job, also the step for its wait
+            for a parent. Absent if there is no advice, and empty if there is only an `alternative`.
           type: array
           items:
             type: string

@@ -110,6 +110,7 @@ struct retry_facts {
 struct blocking_parent {
     struct slice id; /* absent: there is none */
     bool is_rolling;
+    bool is_skipped;    /* the firing that the child needs was skipped */
     bool is_hidden;     /* the permit does not cover the job, so the following fields are not set */
     bool has_problem;   /* a problem of its own, even if a pause hides it */
     bool has_round;     /* the job is rolling, and `--remaining` would continue the round that the child needs */
@@ -457,10 +458,12 @@ struct parent_search {
     int64_t (*last_instant_s)(void *arg, const struct timetable_definition *definition, int64_t at_s);
     void *arg;
 };
-/* Sets `parent` and `is_rerun_blocked` in the cause of a job that is failing, or that has no problem and waits for a
- * parent. It looks only at the jobs in `after`, and not at their own parents. Of several that block the job, it prefers
- * one that the operator can do something about. */
+/* Sets `parent` and `is_rerun_blocked` in the cause of a failing job. It looks only at the jobs in `after`, and not at
+ * their own parents. Of several that block the job, it prefers one that the operator can do something about. */
 void status_find_parent(struct lock_table *table, const struct parent_search *search, struct job_status *child);
+/* For a job without a problem: sets `parent` and the pending run in its cause, if the job waits for a parent that is
+ * neither running nor skipped. The advice for that job's own children leads here. */
+void status_find_idle_parent(struct lock_table *table, const struct parent_search *search, struct job_status *child);
 
 /* Makes the summary collect the causes for a new acknowledgement. Call it before the first step. */
 void job_summary_prepare_ack(struct job_summary *summary);

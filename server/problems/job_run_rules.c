@@ -69,13 +69,11 @@ static bool next_run_is_retry_of_failed_host(const struct job_status *job)
            (pending->is_waiting ? pending->firing.is_solo : !needs_remaining_turns(job));
 }
 
-/* A job's parents only delay its start. They don't concern a run that has begun, or the retry of a failed host. A
- * job without a problem needs no advice while its parent runs. */
+/* A job's parents only delay its start. They don't concern a run that has begun, or the retry of a failed host. */
 bool job_waits_for_parent(const struct job_status *job)
 {
     const struct pending_run *pending = &job->cause.retry.pending;
     return slice_is_present(job->cause.parent.id) && !next_run_is_retry_of_failed_host(job) &&
-           (is_failing(job) || !job->cause.parent.pending.is_running) &&
            (pending->is_waiting || (!pending->is_running && !pending->may_be_waiting));
 }
 

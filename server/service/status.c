@@ -89,17 +89,25 @@ static int64_t find_last_instant_s(void *arg, const struct timetable_definition 
     return cron_definition_last_s(service->cron_cache, &cron, at_s * 1000);
 }
 
+static struct parent_search parent_search_of(struct service *service, const struct job_summary *summary,
+                                             struct status_time now, const struct job_status *job)
+{
+    return (struct parent_search){.permit = summary->permit,
+                                  .rerun_s = job_firing_to_rerun_s(job),
+                                  .now = now,
+                                  .last_instant_s = find_last_instant_s,
+                                  .arg = service};
+}
+
 static bool find_job(struct service *service, const struct job_summary *summary, struct status_time now,
                      struct job_status *job)
 {
     bool is_job = status_of_job(replica_table(service->replica), summary, now, job);
     if (is_job) {
         job->cause.certificate_expired_s = service_certificate_lapse_s(service, silence_wall_ms(job));
-        const struct parent_search search = {.permit = summary->permit,
-                                             .rerun_s = job_firing_to_rerun_s(job),
-                                             .now = now,
-                                             .last_instant_s = find_last_instant_s,
-                                             .arg = service};
+    }
+    if (is_job && job->state == JOB_FAILING) {
+        const struct parent_search search = parent_search_of(service, summary, now, job);
         status_find_parent(replica_table(service->replica), &search, job);
     }
     return is_job;
@@ -132,6 +140,10 @@ static void show_job(const struct request *request, const struct job_summary *su
     if (!find_job(request->service, summary, now, &job)) {
         api_render_problem(API_NOT_FOUND, NULL, "There is no job with this id. GET /status lists the jobs.", answer);
         return;
+    }
+    if (job.state == JOB_OK || job.state == JOB_NEW) {
+        const struct parent_search search = parent_search_of(request->service, summary, now, &job);
+        status_find_idle_parent(replica_table(request->service->replica), &search, &job);
     }
     find_detail(request->service, summary, &job, now.wall_ms, &detail);
     api_render_job(&job, &detail, answer);

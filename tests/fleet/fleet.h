@@ -145,10 +145,6 @@ const struct status *probe_newest(void); /* NULL before the first probe */
 void operator_begin(void);
 bool operator_is_typing(void);
 
-/* If "Next:" shows the status of a job that has a step but no problem, an operator reads on and takes that step. Puts
- * that step into the finding, so that it is the one that is followed and judged. `findings` ends with a zeroed entry. */
-void operator_read_on(struct finding *findings);
-
 /* Queues a command line. The operator runs it once the earlier ones have ended and the service is up. */
 void operator_type(const char *format, ...) PRINTF_LIKE(1, 2);
 

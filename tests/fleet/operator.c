@@ -202,29 +202,6 @@ static bool is_problem(const struct finding *finding)
            strcmp(finding->state, "paused") != 0 && strcmp(finding->state, "rebooting") != 0;
 }
 
-/* Returns the step of the job that the command `next` shows, if that job has no problem. Otherwise returns NULL. */
-static char *step_of_shown_job(const struct finding *findings, const char *next)
-{
-    static const char verb[] = "baton status ";
-    for (const struct finding *job = findings; job->kind != NULL && strstr(next, verb) == next; job++) {
-        if (strcmp(job->name, next + strlen(verb)) == 0 && !is_problem(job) && strcmp(job->state, "paused") != 0) {
-            return job->next[0] != 0 ? job->next : NULL;
-        }
-    }
-    return NULL;
-}
-
-/* Excuse: other-job-first. */
-void operator_read_on(struct finding *findings)
-{
-    for (struct finding *finding = findings; finding->kind != NULL; finding++) {
-        char *step;
-        for (int hops = 0; hops < JOBS_MAX && (step = step_of_shown_job(findings, finding->next)) != NULL; hops++) {
-            finding->next = step;
-        }
-    }
-}
-
 static void advice_follow(void *arg);
 
 /* Once the commands are typed, the operator reads the status again if they have changed anything. No fault begins

@@ -12,15 +12,18 @@ static struct {
     struct status *status;
     const struct status *recorded;
     bool is_repeated;
+    int reads_left; /* of single jobs, in this probe */
 } probe;
 
-static void probe_spawn(const char *option, void (*exited)(void *context, int status, const char *output))
+static void probe_spawn(const char *argument, void (*exited)(void *context, int status, const char *output),
+                        void *context)
 {
-    const struct os_program program = {.arguments = (const char *[]){"baton", "status", option, NULL},
+    const struct os_program program = {.arguments = (const char *[]){"baton", "status", argument, NULL},
                                        .environment =
                                            (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", NULL},
                                        .captures_output = true,
-                                       .exited = exited};
+                                       .exited = exited,
+                                       .context = context};
     (void)machine_spawn(&fleet.office, &program);
 }
 
@@ -48,7 +51,6 @@ static struct status *status_parse(int exit_code, const char *output)
             }
         }
     }
-    operator_read_on(findings);
     status.findings = copy_of(findings, (status.finding_count + 1) * sizeof *findings);
     return copy_of(&status, sizeof status);
 }
@@ -62,6 +64,54 @@ static void probe_record(void)
     record((struct journal_entry){.kind = ENTRY_STATUS, .status = probe.status});
     after(draw(50 * SECOND_MS, 60 * SECOND_MS), probe_start, NULL);
 }
+
+/* ---- reading on ---- */
+
+/* Returns the job that the finding's advice shows, if that job has no problem. Otherwise returns NULL. */
+static const char *finding_find_healthy_job(const struct finding *finding)
+{
+    static const char verb[] = "baton status ";
+    for (const struct finding *job = probe.status->findings; job->kind != NULL; job++) {
+        if (strstr(finding->next, verb) == finding->next && strcmp(job->name, finding->next + strlen(verb)) == 0 &&
+            (strcmp(job->state, "ok") == 0 || strcmp(job->state, "new") == 0)) {
+            return job->name;
+        }
+    }
+    return NULL;
+}
+
+static void probe_read_on(struct finding *from);
+
+static void job_read(void *context, int status, const char *output)
+{
+    (void)status;
+    static const char label[] = "\nnext command\t";
+    struct finding *finding = context;
+    char *step = strstr(text_of(output), label);
+    if (step != NULL) {
+        step += strlen(label);
+        finding->next = strsep(&step, "\n");
+    }
+    probe_read_on(step != NULL ? finding : finding + 1);
+}
+
+/* If "Next:" shows a job that has a step but no problem, an operator reads on and takes that step. Puts that step into
+ * the finding, so that it is the one that is followed and judged, and then records the probe.
+ * Excuse: other-job-first. */
+static void probe_read_on(struct finding *from)
+{
+    while (from->kind != NULL && finding_find_healthy_job(from) == NULL) {
+        from++;
+    }
+    if (from->kind == NULL || probe.reads_left-- == 0) {
+        probe_record();
+        return;
+    }
+    probe.output[0] = 0; /* that job's step can change while the overview stays the same */
+    probe_spawn(finding_find_healthy_job(from), job_read, from);
+}
+
+/* ---- the overview ---- */
 
 /* Copies the cause's code from `jobs` into the finding. Returns false if the job is missing there, or has another state
  * or cause. */
@@ -95,7 +145,8 @@ static void codes_read(void *context, int status, const char *output)
     json_decref(document);
     probe.output[0] = agrees ? probe.output[0] : 0;
     if (agrees || probe.is_repeated) {
-        probe_record();
+        probe.reads_left = 4 * JOBS_MAX;
+        probe_read_on(probe.status->findings);
     } else {
         probe.is_repeated = true;
         probe_start(NULL);
@@ -114,7 +165,7 @@ static void probe_read(void *context, int status, const char *output)
     probe.output = text_of(output);
     probe.status = status_parse(WEXITSTATUS(status), output);
     if (probe.status->finding_count > 0) {
-        probe_spawn("--json", codes_read);
+        probe_spawn("--json", codes_read, NULL);
     } else {
         probe_record();
     }
@@ -123,7 +174,7 @@ static void probe_read(void *context, int status, const char *output)
 static void probe_start(void *arg)
 {
     (void)arg;
-    probe_spawn("--all", probe_read);
+    probe_spawn("--all", probe_read, NULL);
 }
 
 void probes_begin(void)

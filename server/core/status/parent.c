@@ -124,10 +124,11 @@ static struct blocking_parent parent_describe(struct lock_table *table, const st
     return job;
 }
 
-/* Whether the job `id` keeps the firing `child` from starting. Sets `*instant_s` to the instant of the job's firing
- * that the child needs. The id must point into an `after` list, because the newline behind it is read too. */
-static bool parent_blocks(struct lock_table *table, const struct parent_search *search, struct slice id,
-                          struct waiting_firing child, int64_t *instant_s)
+/* Returns OUTCOME_DONE, or why the job `id` keeps the firing `child` from starting. Sets `*instant_s` to the instant of
+ * the job's firing that the child needs. The id must point into an `after` list, because the newline behind it is read
+ * too. */
+static enum outcome_code parent_judge(struct lock_table *table, const struct parent_search *search, struct slice id,
+                                      struct waiting_firing child, int64_t *instant_s)
 {
     struct parent_query parents;
     parents_find_plans(table, (struct slice){id.base, id.len + 1}, &parents);
@@ -136,9 +137,7 @@ static bool parent_blocks(struct lock_table *table, const struct parent_search *
     *instant_s = plan->hash != 0 ? search->last_instant_s(search->arg, &plan->definition, at_s) : 0;
     const struct parent_facts facts = {.at_s = child.at_s, .instants_s = {*instant_s}};
     const struct child_firing firing = {.facts = &facts, .trigger = child.trigger, .is_rerun = child.is_rerun};
-    struct slice blocking = {0};
-    (void)parents_judge(table, &parents, &firing, &blocking);
-    return slice_is_present(blocking);
+    return parents_judge(table, &parents, &firing, &(struct slice){0});
 }
 
 /* Higher means that the operator can do more about the parent. 0: there is no parent. */
@@ -159,8 +158,10 @@ static struct blocking_parent firing_find_parent(struct lock_table *table, const
     struct blocking_parent found = {0};
     for (struct slice id; lines_next(&after, &id);) {
         int64_t instant_s;
-        if (parent_blocks(table, search, id, child, &instant_s)) {
-            const struct blocking_parent parent = parent_describe(table, search, id, instant_s);
+        enum outcome_code code = parent_judge(table, search, id, child, &instant_s);
+        if (code != OUTCOME_DONE) {
+            struct blocking_parent parent = parent_describe(table, search, id, instant_s);
+            parent.is_skipped = code == OUTCOME_PARENT_SKIPPED;
             found = parent_rank(&parent) > parent_rank(&found) ? parent : found;
         }
     }
@@ -171,15 +172,6 @@ void status_find_parent(struct lock_table *table, const struct parent_search *se
 {
     struct job_cause *cause = &child->cause;
     const struct slice after = child->constraints.after;
-    if (child->state != JOB_FAILING) {
-        bool may_wait = after.len > 0 && (child->state == JOB_OK || child->state == JOB_NEW);
-        const struct pending_run pending =
-            may_wait ? job_find_pending_run(table, child->id, search->now) : (struct pending_run){0};
-        if (!pending.firing.waits_for_parent) {
-            return;
-        }
-        cause->retry.pending = pending;
-    }
     if (cause->retry.pending.is_waiting) {
         cause->parent = firing_find_parent(table, search, after, cause->retry.pending.firing);
         return;
@@ -190,5 +182,18 @@ void status_find_parent(struct lock_table *table, const struct parent_search *se
     }
     if (search->rerun_s == 0 || cause->is_rerun_blocked) {
         cause->parent = firing_find_parent(table, search, after, (struct waiting_firing){.trigger = LIMIT_NUMBER_MAX});
+    }
+}
+
+void status_find_idle_parent(struct lock_table *table, const struct parent_search *search, struct job_status *child)
+{
+    const struct pending_run pending = job_find_pending_run(table, child->id, search->now);
+    if (!pending.firing.waits_for_parent) {
+        return;
+    }
+    const struct blocking_parent parent = firing_find_parent(table, search, child->constraints.after, pending.firing);
+    if (!parent.is_hidden && !parent.is_skipped && !parent.pending.is_running) {
+        child->cause.retry.pending = pending;
+        child->cause.parent = parent;
     }
 }

@@ -16,7 +16,7 @@ excuses = (here / "excuses.txt").read_text()
 listed = dict(ENTRY.findall(excuses))
 quoted = dict(ENTRY.findall(excuses.partition("# ---- What the judge can't tell")[0]))
 sources = [path for path in sorted(here.glob("*.[ch]")) if not path.name.startswith("test_")]
-code = "".join(path.read_text() for path in [*sources, here.parent / "operator.c"])
+code = "".join(path.read_text() for path in [*sources, here.parent / "operator.c", here.parent / "probe.c"])
 used = {name for names in re.findall(r"Excuse:([^.]+)", code) for name in re.findall(r"[a-z-]+", names)}
 fingerprint = hashlib.sha256(re.sub(r"/\*.*?\*/|\s", "", code, flags=re.DOTALL).encode()).hexdigest()[:16]
 

@@ -43,6 +43,7 @@ SCENARIO(a_missed_child_shows_its_waiting_parent)
     expect_json(http("GET /status/mail"), "{'next_commands': ['baton status copy']}");
     expect_json(http("GET /status/copy"), "{'state': 'new', 'cause': null, 'next_commands': ['baton trigger dump']}");
     expect_contains(output_of(baton("status copy")), "baton trigger dump");
+    expect_lacks(output_of(baton("status --all")), "baton trigger dump");
     baton_ok("trigger dump --wait");
     advance_to("04:42");
     expect_firing("copy", "04:00", "{'state': 'succeeded'}");
@@ -51,12 +52,17 @@ SCENARIO(a_missed_child_shows_its_waiting_parent)
     baton_ok("status");
 }
 
-SCENARIO(a_child_without_a_problem_gets_no_advice_while_its_parent_runs)
+SCENARIO(a_child_without_a_problem_gets_no_advice_for_a_running_or_skipped_parent)
 {
-    agent_start("a", "jobs: [{job: dump, " NIGHTLY ", shell: work 10m}, {job: copy, after: dump, shell: work 1s}]");
+    agent_start("a", "jobs: [{job: dump, " NIGHTLY ", shell: work 10m},"
+                     "       {job: files, " NIGHTLY ", skip_if: 'true', shell: work 1s},"
+                     "       {job: copy, after: dump, shell: work 1s},"
+                     "       {job: mail, after: [dump, files], shell: work 1s}]");
     advance_to("03:05");
-    expect_firing("copy", "03:00", "{'pending_reason': 'dependency'}");
-    expect_lacks(output_of(baton("status copy")), "baton ");
+    for (const char *const *job = (const char *const[]){"copy", "mail", NULL}; *job != NULL; job++) {
+        expect_firing(*job, "03:00", "{'pending_reason': 'dependency'}");
+        expect_lacks(output_of(baton("status %s", *job)), "baton ");
+    }
 }
 
 /* `copy` has started after the first run of `dump`, so it does not wait for the second one, which fails. */
