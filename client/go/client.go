@@ -4,6 +4,7 @@
 package baton
 
 import (
+	"bytes"
 	"crypto/x509"
 	"fmt"
 	"log"
@@ -214,6 +215,7 @@ func parseTokenFile(content []byte) (token, problem string) {
 }
 
 func parseCAs(content []byte) (pool *x509.CertPool, problem string) {
+	content = bytes.ReplaceAll(content, []byte("\ufeff"), nil) // each part of a bundle may have a byte order mark
 	if pool = x509.NewCertPool(); !pool.AppendCertsFromPEM(content) {
 		return nil, "contains no PEM certificate"
 	}

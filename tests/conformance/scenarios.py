@@ -276,7 +276,7 @@ def test_tls_and_tokens(driver):
     node = https_node(issuer.issue("IP:127.0.0.1"), "--tokens", tokens.path)
     node.secret = tokens.secrets["root"]
     node.start().wait_ready()
-    good = {"ca_file": str(issuer.certificate), "token_file": write(f"\ufeff{secret}\r\n")}
+    good = {"ca_file": write(f"\ufeff{issuer.certificate.read_text()}"), "token_file": write(f"\ufeff{secret}\r\n")}
     calls = [driver.start(node.url, "app-job", **good)]
     calls[0].finish()
     equal(outcomes(node, "app-job"), ["succeeded"], "runs")
