@@ -10,6 +10,7 @@ const { releaseAndWait } = require("./thread.js");
  * @property {import("./lease.js").Lease} lease
  * @property {(code: number) => import("./lease.js").Ending} endingAtExit
  * @property {string} [stopSignal] the signal that the process got while the job ran
+ * @property {boolean} [sawCrash] whether an error went uncaught while the job ran
  */
 
 const STOP_SIGNALS = ["SIGTERM", "SIGINT"];
@@ -51,15 +52,23 @@ function onSignal(signal) {
     }
 }
 
+function onCrash() {
+    running.forEach((run) => (run.sawCrash = true));
+}
+
+/** @type {Map<any, (cause: any) => void>} our listeners for the events that end the process unless somebody listens */
+const OBSERVERS = new Map(SIGNALS.map((signal) => [signal, onSignal])).set("unhandledRejection", onCrash);
+
 /**
- * A listener keeps a signal from ending the process, so this one only ever joins the program's own. It runs first and once, because
+ * A listener keeps its event from ending the process, so ours only ever joins the program's own. It runs first and once, because
  * some libraries end the process only if they find no listener but theirs.
  * @param {any} event
  * @param {unknown} [listener] one that is being added
  */
 function joinListeners(event, listener) {
-    if (SIGNALS.includes(event) && listener !== onSignal && !process.listeners(event).includes(onSignal)) {
-        process.prependOnceListener(event, onSignal);
+    const observer = OBSERVERS.get(event);
+    if (observer && listener !== observer && !process.listeners(event).includes(observer)) {
+        process.prependOnceListener(event, observer);
     }
 }
 
@@ -68,8 +77,9 @@ const joinOutsideOfJobs = AsyncResource.bind(joinListeners);
 
 /** @param {any} event */
 function leaveIfAlone(event) {
-    if (SIGNALS.includes(event) && process.listenerCount(event) === 1) {
-        process.off(event, onSignal);
+    const observer = OBSERVERS.get(event);
+    if (observer && process.listenerCount(event) === 1) {
+        process.off(event, observer);
     }
 }
 
@@ -80,16 +90,16 @@ function leaveIfAlone(event) {
  */
 function watchExit(run) {
     if (running.size === 0) {
-        process.on("exit", onExit).on("removeListener", leaveIfAlone);
+        process.on("exit", onExit).on("removeListener", leaveIfAlone).prependListener("uncaughtExceptionMonitor", onCrash);
         /** @type {NodeJS.EventEmitter} */ (process).prependListener("newListener", joinOutsideOfJobs); // before Node's own, which starts to listen
     }
     running.add(run);
-    SIGNALS.filter((signal) => process.listenerCount(signal) > 0).forEach((signal) => joinListeners(signal));
+    [...OBSERVERS.keys()].filter((event) => process.listenerCount(event) > 0).forEach((event) => joinListeners(event));
     return () => {
         running.delete(run);
         if (running.size === 0) {
-            process.off("exit", onExit).off("newListener", joinOutsideOfJobs).off("removeListener", leaveIfAlone);
-            SIGNALS.forEach((signal) => process.off(signal, onSignal));
+            process.off("exit", onExit).off("newListener", joinOutsideOfJobs).off("removeListener", leaveIfAlone).off("uncaughtExceptionMonitor", onCrash);
+            OBSERVERS.forEach((observer, event) => process.off(event, observer));
         }
     };
 }

@@ -49,15 +49,16 @@ function endingOf(settled, aborted, reportOutput) {
 }
 
 /**
- * The exit code is a job's result only if that job chose to exit.
+ * The exit code is a job's result only if that job chose to exit. A crash handler runs in the context of the job that threw, so its 0 proves nothing.
  * @param {Lock} lock
  * @param {number} exitCode
- * @param {string | undefined} stopSignal
+ * @param {import("./exit.js").Running} run
  * @returns {Ending}
  */
-function endingByExit(lock, exitCode, stopSignal) {
-    if (stopSignal || !enclosing.getStore()?.includes(lock)) {
-        return { outcome: "failed", reason: "interrupted", message: `the process exited ${stopSignal ? `after ${stopSignal}` : "while the job ran"}` };
+function endingByExit(lock, exitCode, { stopSignal, sawCrash }) {
+    const cause = stopSignal ?? (sawCrash && exitCode === 0 && "an uncaught error");
+    if (cause || !enclosing.getStore()?.includes(lock)) {
+        return { outcome: "failed", reason: "interrupted", message: `the process exited ${cause ? `after ${cause}` : "while the job ran"}` };
     }
     return { outcome: exitCode === 0 ? "succeeded" : "failed", exitCode };
 }
@@ -98,7 +99,7 @@ async function runUnder(lease, fn, { signal: callerSignal, reportOutput }) {
     /** @type {import("./exit.js").Running} */
     const run = {
         lease,
-        endingAtExit: (code) => (signal.aborted ? endingOf({ value: code }, signal, reportOutput) : endingByExit(lock, code, run.stopSignal)),
+        endingAtExit: (code) => (signal.aborted ? endingOf({ value: code }, signal, reportOutput) : endingByExit(lock, code, run)),
     };
     const stopWatchingExit = watchExit(run);
     try {

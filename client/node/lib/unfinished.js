@@ -5,6 +5,7 @@
 const { EventEmitter, once } = require("node:events");
 const { Stream } = require("node:stream");
 const { types } = require("node:util");
+const { Worker } = require("node:worker_threads");
 const { BatonError, InvalidError } = require("./errors.js");
 
 // The search ends after this many values, so that a large result stays cheap. Promises don't count.
@@ -14,12 +15,16 @@ function generatorError() {
     return new InvalidError("a generator would run after the lock is released; guard a function that iterates over it");
 }
 
-/** @param {import("node:child_process").ChildProcess} child */
-async function succeeded(child) {
+/**
+ * @param {import("node:child_process").ChildProcess | Worker} child
+ * @param {string} kind
+ * @param {string} lastEvent
+ */
+async function succeeded(child, kind, lastEvent) {
     [child.stdout, child.stderr].forEach((pipe) => pipe?.readableFlowing === null && pipe.resume()); // a full pipe would block the child
-    const [code, signal] = await once(child, "close");
+    const [code, signal] = await once(child, lastEvent);
     if (code !== 0) {
-        throw new BatonError(`the child process that the function returned exited with ${code ?? signal}`);
+        throw new BatonError(`the ${kind} that the function returned exited with ${code ?? signal}`);
     }
 }
 
@@ -43,8 +48,11 @@ function workOf(value) {
     if (isBeingPiped(value)) {
         return Promise.reject(new InvalidError("a pipe would go on after the lock is released; await pipeline() of node:stream/promises"));
     }
+    if (value instanceof Worker) {
+        return value.threadId === -1 ? undefined : succeeded(value, "worker", "exit");
+    }
     const isChild = value instanceof EventEmitter && value instanceof require("node:child_process").ChildProcess;
-    return isChild && value.exitCode === null && value.signalCode === null ? succeeded(value) : undefined;
+    return isChild && value.exitCode === null && value.signalCode === null ? succeeded(value, "child process", "close") : undefined;
 }
 
 /**

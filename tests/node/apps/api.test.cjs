@@ -9,6 +9,7 @@ const { pipeline } = require("node:stream/promises");
 const { describe, it } = require("node:test");
 const { setTimeout: sleep } = require("node:timers/promises");
 const { inspect } = require("node:util");
+const { Worker } = require("node:worker_threads");
 const cron = require("node-cron");
 const { Baton, InvalidError, Locked, LockLostError, RunCoordinator, UnavailableError, currentLock } = require("baton-lock");
 require("reflect-metadata");
@@ -110,6 +111,8 @@ describe("baton-lock", { concurrency: true }, () => {
             [() => [...Array(20_000).keys(), fails()], RangeError],
             [() => exec("exit 3"), /exited with 3/],
             [() => [Promise.resolve(spawn("sh", ["-c", "seq 200000; exit 4"]))], /exited with 4/],
+            [() => new Worker("console.log(1); process.exitCode = 5", { eval: true, stdout: true }), /exited with 5/],
+            [() => new Worker("throw new RangeError()", { eval: true }), RangeError],
             [() => [{ then: never }], /Promise\.all/],
             [() => new PassThrough().pipe(new PassThrough()).resume(), /pipeline/],
         ];
@@ -119,11 +122,11 @@ describe("baton-lock", { concurrency: true }, () => {
     });
 
     it("returns an ordinary result as it is", async () => {
-        const [exited, written] = [exec("exit 3"), new PassThrough().resume()];
-        await Promise.all([once(exited, "close"), pipeline(Readable.from("text"), written)]);
+        const [exited, ended, written] = [exec("exit 3"), new Worker("process.exit(3)", { eval: true }), new PassThrough().resume()];
+        await Promise.all([once(exited, "close"), once(ended, "exit"), pipeline(Readable.from("text"), written)]);
         const [logger, unread] = [new PassThrough().resume(), new PassThrough().pipe(new PassThrough())];
         const instance = Object.assign(new (class {})(), { closed: new Promise(() => {}) });
-        const value = { exited, written, logger, unread, instance, child: exec("true"), proxy: new Proxy({}, { get: () => never }), none: null };
+        const value = { exited, ended, written, logger, unread, instance, child: exec("true"), proxy: new Proxy({}, { get: () => never }), none: null };
         Object.defineProperty(Object.assign(value, { value, promised: Promise.resolve(value) }), "getter", { get: never, enumerable: true });
         assert.equal((await baton.withLock(`${JOB_PREFIX}ordinary`, () => value)).value, value);
     });

@@ -53,6 +53,24 @@ describe("a process", { concurrency: 3 }, () => {
         }
     });
 
+    it("fails a job whose error makes a crash handler exit with 0", async () => {
+        for (const [event, fail] of [["uncaughtException", "setImmediate(() => null.x)"], ["unhandledRejection", "Promise.reject(new Error())"]]) {
+            const { status } = await node("-e", `${HEADER} process.on("${event}", () => process.exit()); job("${event}", () => forever(${fail}));`);
+            assert.deepEqual([status, await result(event)], [0, "failed interrupted"]);
+        }
+    });
+
+    it("still crashes of a rejection that it no longer handles", async () => {
+        const script = `${HEADER} job("crashed", () => forever(process.on("unhandledRejection", forever).off("unhandledRejection", forever), Promise.reject(new Error())));`;
+        assert.deepEqual([(await node("-e", script)).status, await result("crashed")], [1, "failed 1"]);
+    });
+
+    it("reports the result of a job that may finish after a SIGTERM", async () => {
+        await node("-e", `${HEADER} const alive = setInterval(forever, 1000);
+            job("drained", () => new Promise((done) => process.on("SIGTERM", done).kill(process.pid))).finally(() => clearInterval(alive));`);
+        assert.equal(await result("drained"), "succeeded");
+    });
+
     it("reports the exit code of a job that has outlived a SIGHUP", async () => {
         await node("-e", `${HEADER} job("reloaded", () => new Promise((done) => process.on("SIGHUP", done).kill(process.pid, "SIGHUP")).then(() => process.exit(0)));`);
         assert.equal(await result("reloaded"), "succeeded 0");
