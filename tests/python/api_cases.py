@@ -126,6 +126,7 @@ class Sync(Case):
                 self.assertRaises(TypeError, guard(lambda value: value), result)
             abandoned = pool.map_async(time.sleep, [0.5] * 100, chunksize=1)
         self.assertRaises(TypeError, guard(lambda: abandoned))
+        self.assertRaises(TypeError, guard(contextlib.contextmanager(lambda: (yield))))
         self.assertEqual(set(self.runs("outcome")), {("failed",)})
 
     def test_returned_work_that_has_begun_is_awaited(self) -> None:
@@ -150,9 +151,24 @@ class Sync(Case):
                 self.assertRaises(KeyError, call, lambda: [(n, pool.submit(work if n == 1999 else int)) for n in range(2000)])
                 self.assertRaises(KeyError, call, lambda: other_pool.map_async(work, "a"))
                 call(lambda: started(threading.Thread(target=self.assertRaises, args=[KeyError, work])))
-                self.assertEqual(seen, ["running"] * 5)
+                self.assertRaises(KeyError, call, lambda: concurrent.futures.wait([pool.submit(work)], timeout=0))
+                self.assertEqual(seen, ["running"] * 6)
         self.assertRaises(ChildProcessError, guard(subprocess.Popen), "sleep 0.1; exit 3", shell=True)
         self.assertRaises(ChildProcessError, guard(started), multiprocessing.get_context("fork").Process(target=os._exit, args=[3]))
+
+    def test_a_returned_asyncio_process_is_awaited_or_refused(self) -> None:
+        async def killed() -> asyncio.subprocess.Process:
+            process = await asyncio.create_subprocess_exec("sleep", "600")
+            process.kill()
+            return process
+
+        guard = client.lock(self.name)
+        self.assertRaises(ChildProcessError, asyncio.run, guard(killed)())
+        with contextlib.closing(asyncio.new_event_loop()) as loop:
+            process = loop.run_until_complete(asyncio.create_subprocess_exec("sleep", "600"))
+            self.assertRaises(TypeError, guard(lambda: process))
+            process.kill()
+            loop.run_until_complete(process.wait())
 
     def test_an_ordinary_result_is_left_alone(self) -> None:
         cycle, rows, pairs = [], iter("ab"), zip("ab", [1, 2])

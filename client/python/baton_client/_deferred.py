@@ -18,7 +18,7 @@ from ._interrupt import is_in_event_loop
 POLL_INTERVAL = 0.01
 SAMPLE_SIZES = (1000, 20, 3)  # how many items of a container are searched for work, by its depth in the result
 
-# Subclasses are left alone, because iterating over one could have effects.
+# Subclasses are left alone, because iterating over one could have effects. Those that iterate as a tuple does are safe.
 _DICTS = (dict, collections.defaultdict, collections.OrderedDict)
 _COLLECTIONS: tuple[type, ...] = (list, tuple, set, frozenset, collections.deque, type({}.keys()), type({}.values()))
 _WRAPPERS = (zip, enumerate, itertools.chain, itertools.islice, type(iter(())))  # as lazy as the iterators that they refer to
@@ -43,6 +43,10 @@ def _refuse_coroutine(coroutine: Any) -> None:
     raise _refusal(coroutine, "await it in a guarded `async def` function")
 
 
+def _refuse_context_manager(_: object) -> None:
+    raise UnfinishedWork("the function returned a context manager, whose code would run without the lock: use `with client.lock(...)` inside it")
+
+
 def _check_exit(code: int | None) -> None:
     if code:
         raise ChildProcessError(f"the process that the function returned has exited with {code}")
@@ -57,8 +61,12 @@ def _is_open_child(process: Any) -> bool:
     return getattr(process._popen, "returncode", 0) is None
 
 
-def _popen_is_working(process: Any) -> bool:
-    return process.poll() is None and not (process.stdin or process.stdout or process.stderr)
+def _has_no_exit_code(process: Any) -> bool:
+    return process.returncode is None
+
+
+def _has_pipes(process: Any) -> bool:
+    return bool(process.stdin or process.stdout or process.stderr)
 
 
 def _check_popen(process: Any) -> None:
@@ -80,13 +88,16 @@ def _pool_result(call: Any) -> object:
 
 _LAZY = _Kind(lambda _: False, _refuse_iterator)
 _FUTURE = _Kind(lambda future: not future.done(), lambda future: future.result())
+_ASYNCIO_PROCESS = _Kind(lambda process: _has_no_exit_code(process) and not _has_pipes(process), _check_popen, _has_no_exit_code)
 _KINDS = {  # by name, because some of these modules are slow to import
     **dict.fromkeys(("builtins.map", "builtins.filter", "itertools.starmap", "multiprocessing.pool.IMapIterator"), _LAZY),
+    "asyncio.subprocess.Process": _ASYNCIO_PROCESS,
     "builtins.coroutine": _Kind(lambda _: False, _refuse_coroutine),
     "concurrent.futures._base.Future": _FUTURE,
+    "contextlib._GeneratorContextManagerBase": _Kind(lambda _: False, _refuse_context_manager),
     "multiprocessing.pool.ApplyResult": _Kind(_pool_is_working, _pool_result),
     "multiprocessing.process.BaseProcess": _Kind(lambda process: process.is_alive(), lambda process: _check_exit(process.exitcode), _is_open_child),
-    "subprocess.Popen": _Kind(_popen_is_working, _check_popen, lambda process: process.returncode is None),
+    "subprocess.Popen": _Kind(lambda process: process.poll() is None and not _has_pipes(process), _check_popen, _has_no_exit_code),
     "threading.Thread": _Kind(lambda thread: thread.is_alive(), lambda _: None, _is_side_thread),
 }
 
@@ -111,7 +122,7 @@ def _work_in(value: Any, sizes: tuple[int, ...] = SAMPLE_SIZES) -> list[tuple[An
     cls: type = type(value)
     if cls in _DICTS:
         parts = value.keys(), value.values()
-    elif cls in _COLLECTIONS:
+    elif cls in _COLLECTIONS or getattr(cls, "__iter__", None) is tuple.__iter__:
         parts = (value,)
     elif cls in _WRAPPERS:
         parts = (gc.get_referents(value),)
@@ -127,7 +138,7 @@ def _work_in(value: Any, sizes: tuple[int, ...] = SAMPLE_SIZES) -> list[tuple[An
 
 def _finish(work: Any, kind: _Kind) -> None:
     while kind.is_running(work):
-        if is_in_event_loop() or _is_asyncio_future(type(work)):  # a wait would block the loop
+        if is_in_event_loop() or _is_asyncio_future(type(work)) or kind is _ASYNCIO_PROCESS:  # a wait would block the loop
             if kind is _FUTURE:
                 work.cancel()
             raise _refusal(work, "guard an `async def` function")
