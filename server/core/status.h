@@ -110,11 +110,12 @@ struct retry_facts {
 struct blocking_parent {
     struct slice id; /* absent: there is none */
     bool is_rolling;
-    bool is_skipped;    /* the firing that the child needs was skipped */
-    bool is_hidden;     /* the permit does not cover the job, so the following fields are not set */
-    bool has_problem;   /* a problem of its own, even if a pause hides it */
-    bool has_round;     /* the job is rolling, and `--remaining` would continue the round that the child needs */
-    bool may_still_run; /* see job_may_still_run */
+    bool is_skipped;      /* the firing that the child needs was skipped */
+    bool is_hidden;       /* the permit does not cover the job, so the following fields are not set */
+    bool lacks_timetable; /* so it can't be triggered, and never counts as succeeded */
+    bool has_problem;     /* a problem of its own, even if a pause hides it */
+    bool has_round;       /* the job is rolling, and `--remaining` would continue the round that the child needs */
+    bool may_still_run;   /* see job_may_still_run */
     struct pending_run pending;
     struct freeze_view hold; /* the drain or else the pause that keeps the job from succeeding */
     struct slice held_host;  /* the host that `hold` is about; absent: the whole job is paused */

@@ -456,6 +456,10 @@ const char *job_describe_cause(const struct job_status *job, struct buffer *text
     describe_missing_host(job, text);
     describe_failed_reboot(job, text);
     describe_retry(job, text);
+    if (job->cause.parent.lacks_timetable) {
+        buffer_printf(text, " The job %.*s in after has no timetable: check its name, or declare one.",
+                      SLICE_PRINT(job->cause.parent.id));
+    }
     if (job_awaits_script(job)) {
         describe_script_retry(job, text);
     } else if (job->naming == NAMING_BY_CLIENT && job_needs_run(job)) {

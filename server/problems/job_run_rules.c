@@ -80,7 +80,9 @@ bool job_waits_for_parent(const struct job_status *job)
 static void advise_for_parent(struct advice *advice, const struct job_status *job)
 {
     const struct blocking_parent *parent = &job->cause.parent;
-    if (parent->has_problem || parent->is_hidden || parent->pending.firing.waits_for_parent) {
+    if (parent->lacks_timetable) {
+        advice_set(advice, action_on_job(ADVISE_SCHEDULE_GET, job));
+    } else if (parent->has_problem || parent->is_hidden || parent->pending.firing.waits_for_parent) {
         advice_set(advice, (struct advised_action){ADVISE_STATUS, .job = parent->id});
     } else {
         advice_set(advice, (struct advised_action){ADVISE_TRIGGER, .job = parent->id, .remaining = parent->has_round});

@@ -12,8 +12,7 @@
 
 #define PAUSE_SEARCH_JOBS 64 /* bounds the search for a paused ancestor, also if `after` has a cycle */
 
-/* Returns the id of the schedule whose timetable counts for the job `parent`. */
-static struct slice planning_schedule(const struct lock_table *table, struct slice parent)
+struct slice parent_planning_schedule(const struct lock_table *table, struct slice parent)
 {
     const struct pool_mark *participant = pool_first(table, pool_of(POOL_TIMED, parent), 0);
     return participant != NULL ? participant->entry->id : parent;
@@ -26,7 +25,7 @@ void parents_find_plans(const struct lock_table *table, struct slice after, stru
     for (struct slice parent; lines_next(&after, &parent);) {
         CHECK(query->n_parents < LIMIT_PARENTS);
         struct timetable_plan *plan = &query->plans[query->n_parents++];
-        if (!lock_table_plan(table, planning_schedule(table, parent), plan)) {
+        if (!lock_table_plan(table, parent_planning_schedule(table, parent), plan)) {
             *plan = (struct timetable_plan){0};
         }
         plan->schedule_id = parent;
@@ -180,7 +179,7 @@ static const struct firing_image *ledger_find_last(struct schedule_draft *draft,
  * next firing, or is the one in the draft, as with a cycle in `after`. */
 static bool planner_unpack(struct lock_table *table, struct slice job, struct timetable_plan *plan)
 {
-    const struct slice id = planning_schedule(table, job);
+    const struct slice id = parent_planning_schedule(table, job);
     if (slice_equal(id, table->draft.image.id) || !lock_table_plan(table, id, plan) || plan->next_s == 0) {
         return false;
     }

@@ -114,6 +114,8 @@ static struct blocking_parent parent_describe(struct lock_table *table, const st
     if (job.is_hidden) {
         return job;
     }
+    struct timetable_plan plan;
+    job.lacks_timetable = !lock_table_plan(table, parent_planning_schedule(table, id), &plan);
     job.has_problem = job_has_problem(table, id, search->now);
     job.has_round =
         job.is_rolling && newest_round_s(table, id) == instant_s && !round_is_followed_by_rerun(table, id, instant_s);

@@ -65,6 +65,15 @@ SCENARIO(a_child_without_a_problem_gets_no_advice_for_a_running_or_skipped_paren
     }
 }
 
+SCENARIO(a_parent_without_a_timetable_is_named_and_not_triggered)
+{
+    agent_start("a", "jobs: [{job: copy, " NIGHTLY ", after: dumb, window: 10m, shell: work 1s}]");
+    advance_to("03:15");
+    const json_t *job = http("GET /status/copy");
+    expect_json(job, "{'state': 'failing', 'next_commands': ['baton schedule get copy']}");
+    expect_contains(json_text(json_object_get(job, "cause"), "text"), "dumb in after has no timetable");
+}
+
 /* `copy` has started after the first run of `dump`, so it does not wait for the second one, which fails. */
 SCENARIO(a_missed_child_of_a_running_parent_gets_no_trigger)
 {
