@@ -21,7 +21,8 @@ struct parser {
 
 /* Guesses whether the author expected the $ at `dollar` in `value` to be expanded. Passwords and their hashes contain $
  * too, so $NAME without braces counts only if it is a well-known variable, one that the file has set earlier, or a word
- * of its own like $DB_USER, $APP/, /$APP or a leading $base/. The dynamic linker and MQTT have such words themselves. */
+ * of its own like $DB_USER, $APP/, /$APP or a leading $base/. The dynamic linker and MQTT have such words
+ * themselves. */
 static bool is_expansion(const struct parser *parser, const char *value, const char *dollar)
 {
     if (dollar[1] == '{') {
