@@ -170,8 +170,6 @@
 #define RULES_VERSION_PAUSE_NOTES        10u
 /* If a firing has waited out a pause and is then refused for a drain, the drain becomes the reason for the miss. */
 #define RULES_VERSION_ENDED_PAUSES       10u
-/* The version of release 1.1.0. Each behaviour that the release adds has a name of its own below, with this value. */
-#define RULES_VERSION_RELEASE_1_1        11u
 /* A firing's record notes that its run was released without a result. */
 #define RULES_VERSION_UNKNOWN_RESULTS    11u
 /* A host that only repeats an older timetable does not replace the one in force, and is refused the firings that only
@@ -197,6 +195,8 @@
 #define RULES_VERSION_PAUSED_PARENTS     11u
 /* A participant's first reported stage is stored even if its acquire is refused early, as for a pause. */
 #define RULES_VERSION_FIRST_STAGES       11u
+/* The version of release 1.2.0. Each behaviour that the release adds has a name of its own below, with this value. */
+#define RULES_VERSION_RELEASE_1_2        12u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);
