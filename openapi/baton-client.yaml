@@ -11665,15 +11665,6 @@ components:
           description: Only if the nodes agree on the time. That time, in milliseconds since 1970.
           type: integer
           format: int64
-        takes_details:
-          description: Only if the cluster accepts `definitions`, `rejected`, `instance` and `displaced` in a heartbeat.
-          type: boolean
-        takes_host_facts:
-          description: Only if the cluster accepts `boot_id` and `warnings` in a heartbeat.
-          type: boolean
-        takes_rejected_prefix:
-          description: Only if the cluster accepts `rejected_prefix` in a heartbeat.
-          type: boolean
         ignored:
           description: The number of this request's `jobs` that are outside the API token's prefixes.
           type: integer
@@ -12686,7 +12677,9 @@ components:
           items:
             $ref: '#/components/schemas/StatusEntry'
         notes:
-          description: What deserves a look but is no problem, for up to `limit` jobs. Only the first page has notes.
+          description: What deserves a look but is no problem, for up to `limit` jobs. Only the first page has notes. They include the
+            jobs that were removed from all hosts in the last week, in up to 1,000 entries `job_removed`, newest first. More than 50
+            jobs within 10 s may share one.
           type: array
           items:
             $ref: '#/components/schemas/StatusEntry'
@@ -12695,10 +12688,6 @@ components:
           type: boolean
         member_health:
           $ref: '#/components/schemas/MemberHealth'
-        lists_removals:
-          description: Only if true, on the first page. `notes` has the jobs that were removed from all hosts in the last week, in up
-            to 1,000 entries `job_removed`, newest first. More than 50 jobs within 10 s may share one.
-          type: boolean
         quiet_since:
           $ref: '#/components/schemas/QuietSince'
         restored:
@@ -15117,7 +15106,7 @@ components:
         next:
           description: At most one command, quoted for a shell, which is safe to run once the fault is repaired. It takes one step towards
             the end of the problem, or shows what to wait for or decide. Read the status again for the step after it. The command ends
-            a pause or a drain only if that is itself the problem. An older node may list several, to be run in order.
+            a pause or a drain only if that is itself the problem.
           type: array
           items:
             type: string

@@ -7567,7 +7567,7 @@ components:
           description: >-
             At most one command, quoted for a shell, which is safe to run once the fault is repaired. It takes one step towards the
             end of the problem, or shows what to wait for or decide. Read the status again for the step after it. The command ends
-            a pause or a drain only if that is itself the problem. An older node may list several, to be run in order.
+            a pause or a drain only if that is itself the problem.
           type: array
           maxItems: 8192
           items: {type: string, maxLength: 4096}
@@ -7691,7 +7691,10 @@ components:
           maxItems: 65536
           items: {$ref: "#/components/schemas/StatusEntry"}
         notes:
-          description: What deserves a look but is no problem, for up to `limit` jobs. Only the first page has notes.
+          description: >-
+            What deserves a look but is no problem, for up to `limit` jobs. Only the first page has notes. They include the jobs
+            that were removed from all hosts in the last week, in up to 1,000 entries `job_removed`, newest first. More than 50
+            jobs within 10 s may share one.
           type: array
           maxItems: 8192
           items: {$ref: "#/components/schemas/StatusEntry"}
@@ -7718,11 +7721,6 @@ components:
               type: array
               maxItems: 31
               items: {type: string, maxLength: 256}
-        lists_removals:
-          description: >-
-            Only if true, on the first page. `notes` has the jobs that were removed from all hosts in the last week, in up to
-            1,000 entries `job_removed`, newest first. More than 50 jobs within 10 s may share one.
-          type: boolean
         quiet_since:
           description: >-
             Only on the first page. The earliest values of `changed_since` that would select nothing. They may be rounded up.
@@ -7785,18 +7783,6 @@ components:
           type: integer
           format: int64
           minimum: 1
-        takes_details:
-          description: Only if the cluster accepts `definitions`, `rejected`, `instance` and `displaced` in a heartbeat.
-          type: boolean
-          const: true
-        takes_host_facts:
-          description: Only if the cluster accepts `boot_id` and `warnings` in a heartbeat.
-          type: boolean
-          const: true
-        takes_rejected_prefix:
-          description: Only if the cluster accepts `rejected_prefix` in a heartbeat.
-          type: boolean
-          const: true
         ignored:
           description: The number of this request's `jobs` that are outside the API token's prefixes.
           type: integer

@@ -218,10 +218,7 @@ json_t *acquire_body_make(const char *holder, const struct baton_request *reques
     json_t *body = NULL;
     const char *wrong = complaint(request);
     if (wrong == NULL) {
-        /* A node of 1.0.0 would grant a plain lock for a timetable without an occurrence. */
-        bool implies_firing = request->occurrence == NULL && request->timetable != NULL;
-        const char *occurrence = implies_firing ? BATON_FIRING : request->occurrence;
-        body = json_pack("{s:s, s:s*}", "holder", holder, "occurrence", occurrence);
+        body = json_pack("{s:s, s:s*}", "holder", holder, "occurrence", request->occurrence);
         wrong = fill(body, request);
     }
     if (wrong != NULL) {

@@ -234,10 +234,6 @@ void api_render_heartbeat(const struct api_request *request, const struct fleet_
     json_put_number(&json, "interval_ms", INTERVAL_MS);
     json_put_number(&json, "declare_epoch", notes->declare_epoch);
     json_put_flag(&json, "drained", notes->is_drained);
-    /* An agent of release 1.0.0 leaves out parts of its report unless it sees these three fields. */
-    json_put_flag(&json, "takes_details", true);
-    json_put_flag(&json, "takes_host_facts", true);
-    json_put_flag(&json, "takes_rejected_prefix", true);
     if (agreed_wall_ms > 0) {
         json_put_number(&json, "cluster_time_ms", (uint64_t)agreed_wall_ms);
     }

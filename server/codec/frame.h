@@ -252,7 +252,7 @@ struct frame_operation {
 struct frame_operations {
     uint8_t run_id[16];
     uint64_t sequence; /* increases within a run id, so that the leader can drop duplicates */
-    uint64_t term;     /* in which the sender knows the receiver as the leader; 0: not sent */
+    uint64_t term;     /* in which the sender knows the receiver as the leader */
     const struct frame_operation *operations;
     size_t n_operations;
 };

@@ -19,7 +19,7 @@
  *
  * Nodes of different clusters never get a stream, but the acceptor learns whether the dialler is authentic (`foreign`
  * in peer.h). With a cluster key and no TLS, the dialler therefore sends its proof before it closes. That proof covers
- * two different cluster ids, so it can't open a stream anywhere. Release 1.0.0 neither sends nor reads it. */
+ * two different cluster ids, so it can't open a stream anywhere. */
 #include <stdio.h>
 #include <string.h>
 
@@ -219,7 +219,7 @@ static bool hello_check_versions(struct stream *stream)
     const struct frame_hello *hello = &stream->hello;
     if (!frame_hello_supports_floor(hello)) {
         stream_refuse(stream, NOTE_REFUSED, "%s",
-                      "its batond is older than 1.0.0: stop all nodes that run such a release, and upgrade them "
+                      "its batond is older than 1.1.0: stop all nodes that run such a release, and upgrade them "
                       "together");
         return false;
     }

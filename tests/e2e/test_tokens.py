@@ -323,7 +323,7 @@ def test_the_leader_asks_again():
             say_hello(connection, hello_body(follower.name, leader.name, cluster_id, incarnation, run_id))
             forged = [forged_acquire(1, "without", None), forged_acquire(2, "reading", (1, b"")),
                       forged_acquire(3, "elsewhere", (2, b"x")), forged_acquire(4, "allowed", (2, b"al"))]  # fmt: skip
-            frame = seal(OPERATIONS, field_bytes(1, run_id) + field_fixed64(2, 1) + b"".join(forged))
+            frame = seal(OPERATIONS, field_bytes(1, run_id) + field_fixed64(2, 1) + b"".join(forged) + field_fixed64(4, leader.health()["term"]))
             connection.sendall(frame + frame)  # the second one is a replay
             wait_for(lambda: leader.status("allowed").json["held"], "what is permitted was done", nodes=[leader])
             for schedule in ("without", "reading", "elsewhere"):

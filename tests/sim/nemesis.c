@@ -341,10 +341,10 @@ static void reelect(void *arg)
     }
 }
 
-/* The rolling runs have no scripts, and a leader of 1.0.0 is told no term. */
+/* The rolling runs have no scripts. */
 static bool can_outlast_term(const struct cluster *cluster)
 {
-    return !cluster->options->is_rolling && builds_are_newest(cluster);
+    return !cluster->options->is_rolling;
 }
 
 /* Delays what `follower` forwards until the leader has lost its leadership and won it again, as a buffering proxy can.

@@ -95,9 +95,6 @@ int command_release(int argc, char **argv)
     if (request_open(&request, &usage, argc, argv)) {
         release.schedule = request.arguments.list[0];
         release.token = request.arguments.list[1];
-        if (release.outcome == NULL && release.exit_code == OPTION_ABSENT) {
-            release.outcome = "ended"; /* a node of 1.0.0 would assume a success */
-        }
         if (token_of(release.token, usage.name) == 0) {
             request_fail(&request, EXIT_USAGE);
         } else {

@@ -343,7 +343,6 @@ void api_render_jobs_end(const struct api_jobs_summary *summary, struct api_answ
     render_problem_list(&json, summary->problems);
     if (summary->is_first) {
         render_member_health(&json, summary->problems);
-        json_put_flag(&json, "lists_removals", true); /* notifiers of release 1.0.0 test for this field */
         json_begin(&json, "quiet_since", '{');
         json_put_instant_or_null(&json, "jobs", summary->jobs_quiet_wall_ms != 0, summary->jobs_quiet_wall_ms);
         json_put_instant_or_null(&json, "hosts", summary->hosts_quiet_wall_ms != 0, summary->hosts_quiet_wall_ms);

@@ -14,9 +14,9 @@
 
 #include "core/model/command.h"
 
-/* The version of release 1.0.0, and the lowest at which a node serves requests. Lower versions occur only in stored
+/* The version of release 1.1.0, and the lowest at which a node serves requests. Lower versions occur only in stored
  * data and at the start of a new log, so only apply, load and the codec test for them. */
-#define RULES_VERSION_FLOOR 10u
+#define RULES_VERSION_FLOOR 11u
 
 /* Locks with a TTL, occurrences, policies and revocation. Every log starts at this version, whichever build wrote
  * it. */
@@ -179,8 +179,6 @@
 #define RULES_VERSION_OUTLIVED_LOCKS     11u
 /* A script that has not declared a timetable since the job's first agent did no longer keeps the timetable. */
 #define RULES_VERSION_FORMER_DECLARERS   11u
-/* A leader that supports this version reads the term of a forwarded frame. An older one closes the connection. */
-#define RULES_VERSION_FORWARDED_TERM     11u
 /* A firing that the cluster from before a restore may have run is refused and closed (ledger/lost_periods.h). */
 #define RULES_VERSION_DOUBTED_FIRINGS    11u
 /* A repeated refusal changes nothing, and so needs no log entry, if there is no room to store its message. */

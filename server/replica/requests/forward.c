@@ -23,7 +23,6 @@
 #include <string.h>
 
 #include "codec/copy.h"
-#include "core/model/feature_version.h"
 #include "core/model/released_outcome.h"
 #include "replica/cluster/outbox.h"
 #include "replica/requests/operations.h"
@@ -72,12 +71,12 @@ static bool send_frame(struct replica *replica, struct member *leader)
     size_t n = fill_frame(replica, &list);
     struct frame frame = {
         .kind = FRAME_OPERATIONS,
-        .operations = {.sequence = operations->next_sequence + 1, .operations = list, .n_operations = n},
+        .operations = {.sequence = operations->next_sequence + 1,
+                       .term = replica->raft.current_term,
+                       .operations = list,
+                       .n_operations = n},
     };
     memcpy(frame.operations.run_id, replica->run_id, sizeof frame.operations.run_id);
-    if (leader->rules_newest >= RULES_VERSION_FORWARDED_TERM) {
-        frame.operations.term = replica->raft.current_term;
-    }
     bool sent = n > 0 && peer_send(leader->peer, &frame);
     if (sent) {
         operations->next_sequence++;
@@ -338,8 +337,7 @@ void forward_take_operations(struct replica *replica, struct member *member, con
     if (!takes_frame(member, frame)) {
         return;
     }
-    bool is_of_other_term = frame->term != 0 && frame->term != replica->raft.current_term;
-    if (!replica_leads(replica) || is_of_other_term || replica->closing != CLOSING_NOT) {
+    if (!replica_leads(replica) || frame->term != replica->raft.current_term || replica->closing != CLOSING_NOT) {
         refuse_frame(replica, member, frame, OPERATION_NO_LEADER);
         return;
     }

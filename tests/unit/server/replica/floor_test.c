@@ -1,6 +1,6 @@
 /* A node serves only at RULES_VERSION_FLOOR or above.
  *
- * Release 1.0.0 has no floor, and its leader stays at version 1 while it waits for a member. The linker's --wrap
+ * An older release has a lower floor, and its leader stays there while it waits for a member. The linker's --wrap
  * (CMakeLists.txt) lets the nodes of a test behave like that. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -14,7 +14,7 @@
 #include "cluster.h"
 #include "replica/state/feature_version.h"
 
-static bool has_old_nodes;          /* all nodes except `upgraded` behave like release 1.0.0 */
+static bool has_old_nodes;          /* all nodes except `upgraded` behave like an older release */
 static const struct node *upgraded; /* NULL: none */
 
 bool __real_feature_version_may_serve(const struct replica *replica);

@@ -145,7 +145,8 @@ static struct member *member_named(struct node *of, const struct node *other)
 
 static struct frame_operations frame_from(struct node *node, uint64_t sequence, const struct frame_operation *operation)
 {
-    struct frame_operations frame = {.sequence = sequence, .operations = operation, .n_operations = 1};
+    struct frame_operations frame = {
+        .sequence = sequence, .term = node->replica->raft.current_term, .operations = operation, .n_operations = 1};
     memcpy(frame.run_id, node->replica->run_id, sizeof frame.run_id);
     return frame;
 }
@@ -456,9 +457,6 @@ static void refused_acquire_is_not_granted_by_a_reelected_leader(void **state)
     enum { DELAY_MS = 2800 };
     struct cluster cluster;
     cluster_open(&cluster, 3, 285);
-    for (unsigned i = 0; i < cluster.n; i++) {
-        node_set_rules(&cluster.nodes[i], RULES_VERSION_FORWARDED_TERM);
-    }
     cluster_start_all(&cluster);
     struct node *first = cluster_wait_leader(&cluster);
     cluster_run(&cluster, 1000); /* all streams are up */

@@ -17,9 +17,9 @@ uint32_t rules_version_needed(const struct command *command)
         return command->rules.version;
     }
     if (command->kind == COMMAND_ACQUIRE && command->acquire.lets_expire) {
-        return 12;
+        return 13;
     }
-    return command->kind == COMMAND_PUT_SCHEDULE && rules_steered_newest > 10 ? 11 : 1;
+    return command->kind == COMMAND_PUT_SCHEDULE && rules_steered_newest > 11 ? 12 : 1;
 }
 
 const struct policy *rules_default_policy(uint32_t rules_version)
