@@ -31,20 +31,21 @@ void render_firing_fields(struct json_writer *json, const struct firing_view *fi
 {
     const struct firing_image *record = &firing->record;
     char name[FIRING_NAME_BYTES];
-    struct slice reason = slice_of(record->reason == FIRING_REASON_NONE ? NULL : firing_reason_name(record->reason));
+    bool has_reason = record->reason != FIRING_REASON_NONE;
     bool is_open = record->state == FIRING_OPEN;
+    const char *reason = has_reason && !is_open ? firing_shown_reason(record->reason, record->ttl_refusal) : NULL;
     json_put_instant(json, "planned_at", record->planned_s * 1000);
     json_put_text(json, "occurrence", firing_name(record, name));
     json_put_word(json, "state", firing_state_name(record->state));
-    json_put_text_or_null(json, "reason", is_open ? slice_of(NULL) : reason);
+    json_put_text_or_null(json, "reason", slice_of(reason));
     json_put_number(json, "attempts", record->attempts);
     put_run_of_firing(json, firing);
     json_put_number(json, "count", record->count);
     if (record->count > 1) {
         json_put_instant(json, "first_planned_at", record->first_s * 1000);
     }
-    if (is_open && slice_is_present(reason)) {
-        json_put_text(json, "pending_reason", reason);
+    if (is_open && has_reason) {
+        json_put_word(json, "pending_reason", firing_reason_name(record->reason));
     }
     render_unreported(json, record->is_unreported, record->lacks_result);
     render_outlived_lock(json, record);

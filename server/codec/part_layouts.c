@@ -208,6 +208,7 @@ const struct layout declaration_layout = {&wire__declaration__descriptor, sizeof
 /* ---- firings ---- */
 
 static const struct rule firing_state_rule = {.most = FIRING_MISSED};
+static const struct rule ttl_refusal_rule = {.most = TTL_REFUSAL_TOO_LONG};
 
 /* One firing record can stand for a range of missed firings. `first_s` and `count` are omitted if they have the values
  * of a single firing: `planned_s` and 1. */
@@ -270,6 +271,7 @@ static const struct field firing_fields[] = {
     {"outlived_ms", .value = AT(firing_image, outlived_ms)},
     {"is_in_doubt", .value = AT(firing_image, is_in_doubt)},
     {"is_paused_later", .value = AT(firing_image, is_paused_later)},
+    {"ttl_refusal", .value = AT(firing_image, ttl_refusal), .rule = &ttl_refusal_rule},
 };
 const struct layout firing_layout = {&wire__firing__descriptor, sizeof(struct firing_image),
                                      FIELDS(firing_fields),     .is_valid = firing_is_valid,

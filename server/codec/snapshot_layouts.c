@@ -203,6 +203,7 @@ static const struct field grant_image_fields[] = {
     {"reboot_sequence", .value = AT(grant_image, reboot.sequence)},
     {"reboot_next_token", .value = AT(grant_image, reboot.next_token)},
     {"reboot_obstacle", .value = AT(grant_image, reboot.obstacle), .layout = &reboot_obstacle_layout},
+    {"added_estimate_ms", .value = AT(grant_image, added_estimate_ms)},
 };
 static const struct layout grant_image_layout = {&wire__grant_image__descriptor, sizeof(struct grant_image),
                                                  FIELDS(grant_image_fields)};
@@ -317,6 +318,7 @@ static const struct field timetable_image_fields[] = {
     {"note_wall_ms", .value = AT(timetable_image, note.wall_ms)},
     {"changed_firing_s", .value = AT(timetable_image, changed_firing_s)},
     {"has_had_agent", .value = AT(timetable_image, has_had_agent)},
+    {"ttl_refused_holder", .value = AT(timetable_image, ttl_refused_holder), .rule = &holder_rule},
 };
 static const struct layout timetable_image_layout = {&wire__timetable_image__descriptor, sizeof(struct timetable_image),
                                                      FIELDS(timetable_image_fields),

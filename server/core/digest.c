@@ -131,6 +131,9 @@ static void add_grant(struct buffer *bytes, const struct lock_table *table, cons
         add_number(bytes, grant->reboot.obstacle.kind);
         add_slice(bytes, grant->reboot.obstacle.name);
     }
+    if (grant->added_estimate_ms != 0) {
+        add_number(bytes, grant->added_estimate_ms);
+    }
 }
 
 static void add_run(struct buffer *bytes, const struct lock_table *table, const struct run_image *run)
@@ -220,7 +223,7 @@ static void add_firing(struct buffer *bytes, const struct firing_image *record)
                (record->is_unplanned ? 1u : 0u) | (record->is_forced ? 2u : 0u) | (uint64_t)record->rerun_of_s << 2);
     add_number(bytes, (record->is_claimed ? 1u : 0u) | (record->was_missed ? 2u : 0u) | (uint64_t)record->local_s << 2);
     add_number(bytes, (record->has_exit_code ? 1u : 0u) | (record->is_in_doubt ? 2u : 0u) |
-                          (record->is_paused_later ? 4u : 0u));
+                          (record->is_paused_later ? 4u : 0u) | (unsigned)record->ttl_refusal << 3);
     add_number(bytes, (uint64_t)(int64_t)record->exit_code);
     add_number(bytes, record->token);
     add_slice(bytes, record->holder);
@@ -265,8 +268,8 @@ static void add_outdated_hosts(struct buffer *bytes, const struct timetable_imag
 static void add_presence(struct buffer *bytes, const struct schedule_image *image)
 {
     const struct timetable_image *timetable = &image->timetable;
-    const struct slice texts[] = {image->notifier_state, timetable->unlisted, timetable->info.description,
-                                  timetable->info.source, timetable->note.message};
+    const struct slice texts[] = {image->notifier_state,  timetable->unlisted,     timetable->info.description,
+                                  timetable->info.source, timetable->note.message, timetable->ttl_refused_holder};
     uint64_t flags = image->is_notifier;
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         flags |= (uint64_t)(timetable->declarers[i].is_agent + 2 * timetable->declarers[i].is_superseded)

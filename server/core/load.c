@@ -101,6 +101,9 @@ static bool grant_is_sound(const struct schedule_image *image, const struct gran
         run->granted_ms != grant->granted_ms) {
         return false;
     }
+    if (grant->added_estimate_ms > (numbers->rules_version >= RULES_VERSION_LENGTHENED_TTLS ? grant->estimate_ms : 0)) {
+        return false;
+    }
     bool has_end = grant->deadline_ms != SCHEDULE_NEVER_MS;
     return grant->max_ttl_ms <= LIMIT_TTL_MS &&
            (has_end ? terms_are_sound(grant, run->is_unconfirmed, numbers)

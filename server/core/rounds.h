@@ -73,6 +73,7 @@ struct round_note {
     struct name_copy host;
     enum round_result result;
     enum firing_reason reason;
+    enum ttl_refusal ttl_refusal;
     bool has_left; /* the host no longer takes part in the job */
     bool has_exit_code;
     int32_t exit_code;

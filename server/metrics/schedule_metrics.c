@@ -173,7 +173,7 @@ static void put_problem(struct schedule_metrics *metrics, const struct labels *s
                         const struct firing_image *record, uint32_t max_attempts)
 {
     struct labels labels = *schedule;
-    labels_add(&labels, "reason", firing_reason_name(record->reason));
+    labels_add(&labels, "reason", firing_shown_reason(record->reason, record->ttl_refusal));
     bool is_missed = record->state == FIRING_MISSED;
     bool ended_last = record->attempts >= max_attempts || record->ended_wall_ms > record->window_end_ms;
     put_wall(metrics, is_missed ? LAST_MISSED : LAST_FAILED, &labels,

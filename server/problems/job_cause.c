@@ -10,7 +10,8 @@
 
 const char *job_firing_code(const struct job_firing *problem)
 {
-    return problem->has_expired ? "expired" : firing_reason_name(problem->view.record.reason);
+    const struct firing_image *record = &problem->view.record;
+    return problem->has_expired ? "expired" : firing_shown_reason(record->reason, record->ttl_refusal);
 }
 
 static const char *const reason_phrases[FIRING_REASONS] = {
@@ -146,8 +147,20 @@ static void describe_uncounted_requests(const struct job_status *job, struct buf
         return;
     }
     buffer_printf(text,
-                  " A rejected request, as for a wrong TTL, time zone or API token, does not count as asking. "
+                  " A rejected request, as for a wrong time zone or API token, does not count as asking. "
                   "Check cron's mail, or send the host's request by hand at its usual time and read the response.");
+}
+
+static void describe_ttl_refusal(const struct firing_image *record, struct buffer *text)
+{
+    const struct slice host = slice_is_present(record->holder) ? record->holder : slice_of("a host");
+    buffer_printf(text, "The last firing was missed because %.*s was refused with %s: ", SLICE_PRINT(host),
+                  firing_shown_reason(record->reason, record->ttl_refusal));
+    if (record->ttl_refusal == TTL_REFUSAL_TOO_SHORT) {
+        buffer_printf(text, "its TTL is too short for the estimate and the margin. Raise the TTL on the job's hosts.");
+    } else {
+        buffer_printf(text, "its TTL is too long. Lower the TTL on the job's hosts, or raise the policy's maximum.");
+    }
 }
 
 static void describe_problem(const struct job_status *job, struct buffer *text)
@@ -165,6 +178,10 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
                       "The result of the last %s is unknown, because the cluster was restored from an earlier "
                       "state. Check on the job's hosts whether it ran.",
                       problem->is_run ? "run" : "firing");
+        return;
+    }
+    if (firing_ttl_refusal(record) != TTL_REFUSAL_NONE) {
+        describe_ttl_refusal(record, text);
         return;
     }
     if (describe_miss_of_script(job, text)) {

@@ -73,7 +73,7 @@ static void log_firing(const struct log *log, const struct firing_view *firing)
     const struct firing_image *record = &firing->record;
     char text[FIRING_NAME_BYTES];
     struct slice name = firing_name(record, text);
-    const char *reason = firing_reason_name(record->reason);
+    const char *reason = firing_shown_reason(record->reason, record->ttl_refusal);
     if (firing->is_result_unknown) {
         log_warning(log, "result unknown after a restore", LOG_SLICE("schedule", firing->schedule_id),
                     LOG_SLICE("occurrence", name), LOG_U64("count", record->count));

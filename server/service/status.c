@@ -67,7 +67,8 @@ struct status_time service_status_time(struct service *service)
 static int64_t silence_wall_ms(const struct job_status *job)
 {
     const struct firing_image *record = &job->history.problem.view.record;
-    if (job_missed_for(job, FIRING_REASON_NOBODY_ASKED) || job_missed_for(job, FIRING_REASON_SERVICE_DOWN)) {
+    bool is_unasked = job_missed_for(job, FIRING_REASON_NOBODY_ASKED) && record->ttl_refusal == TTL_REFUSAL_NONE;
+    if (is_unasked || job_missed_for(job, FIRING_REASON_SERVICE_DOWN)) {
         return record->planned_s * 1000;
     }
     if (job_missed_for(job, FIRING_REASON_HOLDER_LOST)) {

@@ -176,9 +176,10 @@ struct contract_run {
     uint64_t token;
     uint64_t granted_ms;
     uint64_t ended_ms;
-    uint64_t deadline_ms;    /* UINT64_MAX: never */
-    uint64_t ttl_ms;         /* of the grant or its last renewal */
-    uint64_t granted_ttl_ms; /* the TTL at the time of the grant */
+    uint64_t deadline_ms;     /* UINT64_MAX: never */
+    uint64_t ttl_ms;          /* of the grant or its last renewal */
+    uint64_t granted_ttl_ms;  /* the TTL at the time of the grant */
+    uint64_t own_estimate_ms; /* model only: the estimate without the policy */
     uint64_t estimate_ms;
     uint64_t margin_ms;
     uint64_t max_ttl_ms;

@@ -11,6 +11,7 @@
 struct terms {
     struct contract_policy policy;
     uint64_t estimate_ms;
+    uint64_t own_estimate_ms;
     uint64_t ttl_ms;
     char occurrence[CONTRACT_TEXT]; /* as it was sent, or as the service named it */
     bool is_named;
@@ -111,10 +112,15 @@ static const char *answer_endless(const struct contract_model *model, struct con
     return "done";
 }
 
+bool model_ttl_suits_holder(uint64_t ttl_ms, uint64_t own_estimate_ms, uint64_t margin_ms)
+{
+    return ttl_ms >= own_estimate_ms + DEFAULT_MARGIN_MS || ttl_ms >= own_estimate_ms + margin_ms;
+}
+
 /* Works out the TTL and checks it. Like all refuse_ functions, returns the code of the refusal, or NULL if there is
  * none. */
-static const char *refuse_ttl(const struct contract_body *body, bool is_limited, struct terms *terms,
-                              struct contract_answer *answer)
+static const char *refuse_ttl(const struct contract_model *model, const struct contract_body *body, bool is_limited,
+                              struct terms *terms, struct contract_answer *answer)
 {
     if (body->is_endless && !is_limited) {
         return NULL;
@@ -130,6 +136,11 @@ static const char *refuse_ttl(const struct contract_body *body, bool is_limited,
     }
     terms->ttl_ms = body->has_ttl ? body->ttl_ms : minimum_ms;
     terms->ttl_ms = is_limited ? model_notifier_ttl_ms(terms->ttl_ms, minimum_ms) : terms->ttl_ms;
+    terms->own_estimate_ms = body->has_estimate && !is_limited ? body->estimate_ms : 0;
+    if (model->rules >= 12 && terms->ttl_ms < minimum_ms && minimum_ms <= terms->policy.max_ttl_ms &&
+        model_ttl_suits_holder(terms->ttl_ms, terms->own_estimate_ms, terms->policy.margin_ms)) {
+        terms->ttl_ms = minimum_ms;
+    }
     if (terms->ttl_ms < minimum_ms) {
         answer->minimum_ms = minimum_ms;
         answer->estimate_ms = terms->estimate_ms;
@@ -757,6 +768,7 @@ static void grant(struct contract_model *model, const struct contract_command *c
                                  .ttl_ms = terms->ttl_ms,
                                  .granted_ttl_ms = terms->ttl_ms,
                                  .estimate_ms = terms->estimate_ms,
+                                 .own_estimate_ms = model->rules >= 12 ? terms->own_estimate_ms : terms->estimate_ms,
                                  .margin_ms = terms->policy.margin_ms,
                                  .max_ttl_ms = terms->policy.max_ttl_ms,
                                  .acquired_wall_ms = model->wall_ms,
@@ -821,6 +833,34 @@ static const char *refuse_asked(struct contract_model *model, struct contract_sc
     return refuse_occurrence(model, schedule, &command->facts, terms->occurrence, answer);
 }
 
+static const char *refuse_firing(struct contract_model *model, struct contract_schedule *schedule,
+                                 const struct contract_command *command, struct terms *terms,
+                                 struct contract_answer *answer)
+{
+    const struct contract_body *body = &command->body;
+    terms->is_named = body->wants_firing || (is_enforced(schedule) && !body->is_endless && body->occurrence[0] == '\0');
+    return terms->is_named ? name_firing(model, schedule, command, terms, answer)
+                           : refuse_asked(model, schedule, command, terms, answer);
+}
+
+/* Since feature version 12, the first refusal for the TTL marks the firing that the host could otherwise have had. */
+static void record_ttl_refusal(struct contract_model *model, const struct contract_command *command, struct terms terms,
+                               struct contract_answer answer)
+{
+    struct contract_schedule *schedule = model_schedule(model, command->name);
+    if (model->rules < 12 || schedule == NULL || !schedule->has_timetable ||
+        refuse_firing(model, schedule, command, &terms, &answer) != NULL || terms.occurrence[0] == '\0') {
+        return;
+    }
+    note_occurrence(model, command, terms.occurrence, answer.code, &answer.notes);
+    struct contract_firing *firing = refused_firing(model, schedule, &command->facts, terms.occurrence, &answer.notes);
+    if (firing != NULL && model_firing_is(firing, "open") && !firing->is_claimed && !firing->has_ttl_refusal &&
+        model_text_equal(firing->reason, "nobody_asked") && !model_ledger_is_over(model, schedule, firing)) {
+        firing->has_ttl_refusal = true;
+        schedule->timetable.idle_since_s = 0;
+    }
+}
+
 /* Decides an acquire without changing the state. Returns the response code, or NULL for a new grant. */
 static const char *decide(struct contract_model *model, const struct contract_command *command, bool is_outdated,
                           struct terms *terms, struct contract_answer *answer)
@@ -850,13 +890,9 @@ static const char *decide(struct contract_model *model, const struct contract_co
         answer->field = "release";
         return "invalid_field";
     }
-    const char *refusal = refuse_ttl(&command->body, model_limits_ttl(model, schedule), terms, answer);
+    const char *refusal = refuse_ttl(model, &command->body, model_limits_ttl(model, schedule), terms, answer);
     if (refusal == NULL) {
-        const struct contract_body *body = &command->body;
-        terms->is_named =
-            body->wants_firing || (is_enforced(schedule) && !body->is_endless && body->occurrence[0] == '\0');
-        refusal = terms->is_named ? name_firing(model, schedule, command, terms, answer)
-                                  : refuse_asked(model, schedule, command, terms, answer);
+        refusal = refuse_firing(model, schedule, command, terms, answer);
     }
     if (refusal == NULL) {
         model_turn_place(model, &terms->turn, terms->occurrence);
@@ -905,6 +941,8 @@ void model_acquire(struct contract_model *model, const struct contract_command *
         (void)model_tell_run(model, CONTRACT_EVENT_GRANTED, &answer->grant);
     } else if (answer->notes.is_in_doubt) {
         record_doubt(model, command, terms.occurrence);
+    } else if (model_text_equal(code, "ttl_too_short") || model_text_equal(code, "ttl_too_long")) {
+        record_ttl_refusal(model, command, terms, *answer);
     } else {
         record_refusal(model, &terms, answer);
     }

@@ -54,6 +54,11 @@ void contract_model_renew(struct contract_model *model, const struct contract_re
     if (model_limits_ttl(model, schedule)) {
         ttl_ms = model_notifier_ttl_ms(ttl_ms, run->estimate_ms + run->margin_ms);
     }
+    uint64_t own_left_ms = passed_ms < run->own_estimate_ms ? run->own_estimate_ms - passed_ms : 0;
+    if (model->rules >= 12 && ttl_ms < left_ms + run->margin_ms &&
+        model_ttl_suits_holder(ttl_ms, own_left_ms, run->margin_ms)) {
+        ttl_ms = left_ms + run->margin_ms;
+    }
     bool had_reboot = run->has_reboot;
     if (ttl_ms < left_ms + run->margin_ms) {
         answer->code = "ttl_too_short";

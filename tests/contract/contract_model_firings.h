@@ -107,6 +107,7 @@ struct contract_firing {
     bool is_excused;      /* model only: a reboot held it back until the next firing */
     bool is_paused_later; /* model only: it is `frozen` by a pause that began after it had come due */
     bool is_given_up;     /* model only: a member with a stage has skipped it during a pause or drain */
+    bool has_ttl_refusal; /* model only: a host was refused for its TTL */
     bool has_moved;       /* model only: settled, closed or passed by the cursor since model_ledger_tidy */
     uint64_t token;       /* this and the fields below come from the run that decided the state */
     char holder[CONTRACT_TEXT];

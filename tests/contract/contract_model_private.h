@@ -169,6 +169,8 @@ size_t model_live(const struct contract_schedule *schedule);
 size_t model_group_held(const struct contract_model *model, const char *name);
 /* Whether the schedule is a notifier's lock, which no freeze or drain blocks. `schedule` may be NULL. */
 bool model_is_notifier(const struct contract_model *model, const struct contract_schedule *schedule);
+/* Whether the TTL covers the holder's own estimate, and either the default margin or `margin_ms`. */
+bool model_ttl_suits_holder(uint64_t ttl_ms, uint64_t own_estimate_ms, uint64_t margin_ms);
 bool model_limits_ttl(const struct contract_model *model, const struct contract_schedule *schedule);
 uint64_t model_notifier_ttl_ms(uint64_t asked_ms, uint64_t minimum_ms); /* since feature version 6 */
 /* Gives a freeze or a drain its end by the wall clock, if the feature version and the entry allow that. */

@@ -30,7 +30,8 @@ static void put_last_result(struct json_writer *json, const struct report_row *r
     json_begin(json, "last_result", '{');
     json_put_word(json, "state", round_result_names[note->result]);
     json_put_instant(json, "at", turn_wall_ms(&row->turn));
-    json_put_text_or_null(json, "reason", slice_of(has_reason ? firing_reason_name(note->reason) : NULL));
+    json_put_text_or_null(json, "reason",
+                          slice_of(has_reason ? firing_shown_reason(note->reason, note->ttl_refusal) : NULL));
     if (note->has_exit_code) {
         json_put_signed(json, "exit_code", note->exit_code);
     }

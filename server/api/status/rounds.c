@@ -80,8 +80,8 @@ static const char *const reason_words[FIRING_REASONS] = {[FIRING_REASON_GROUP_FU
 static void describe_note(const struct round_note *note, struct buffer *text)
 {
     const struct slice host = name_copy_get(&note->host);
-    const char *reason =
-        reason_words[note->reason] != NULL ? reason_words[note->reason] : firing_reason_name(note->reason);
+    const char *reason = reason_words[note->reason] != NULL ? reason_words[note->reason]
+                                                            : firing_shown_reason(note->reason, note->ttl_refusal);
     buffer_printf(text, "%.*s ", SLICE_PRINT(host));
     if (note->step != TURN_PLAIN) {
         describe_step(note, text);

@@ -146,9 +146,26 @@ static bool note_drain_after_pause(const struct acquisition *acquisition)
            firing_offer_reason(record, SOURCE_DRAIN_AFTER_PAUSE, FIRING_REASON_DRAINED);
 }
 
+/* Records a refusal for the TTL with the firing that the request was for. The TTL is checked before that firing is
+ * known, so a copy of the acquisition finds it. Returns whether the draft has changed. */
+static bool note_ttl_refusal(const struct acquisition *acquisition)
+{
+    bool is_too_short = acquisition->code == OUTCOME_TTL_TOO_SHORT;
+    if ((!is_too_short && acquisition->code != OUTCOME_TTL_TOO_LONG) || !acquisition->draft->image.has_timetable ||
+        acquisition->table->numbers.rules_version < RULES_VERSION_TTL_REFUSALS) {
+        return false;
+    }
+    struct acquisition named = *acquisition;
+    if (acquire_refuses_firing(&named) || !slice_is_present(named.key.name)) {
+        return false;
+    }
+    const struct firing_request request = request_of(&named);
+    return firing_note_ttl_refusal(named.table, &request, is_too_short ? TTL_REFUSAL_TOO_SHORT : TTL_REFUSAL_TOO_LONG);
+}
+
 struct traces acquire_leave_traces(const struct acquisition *acquisition)
 {
-    struct traces traces = {.is_report = acquisition->has_new_report};
+    struct traces traces = {.is_refusal = note_ttl_refusal(acquisition), .is_report = acquisition->has_new_report};
     if (slice_is_present(acquisition->key.name) && acquisition->draft->image.has_timetable) {
         struct firing_request request = request_of(acquisition);
         request.message = message_of_refusal(acquisition);
@@ -266,6 +283,7 @@ static void acquire_grant(struct acquisition *acquisition, struct outcome *outco
         .ttl_ms = acquisition->ttl_ms,
         .granted_ttl_ms = acquisition->ttl_ms,
         .estimate_ms = acquisition->estimate_ms,
+        .added_estimate_ms = acquisition->added_estimate_ms,
         .margin_ms = acquisition->policy->margin_ms,
         .max_ttl_ms = acquisition->policy->max_ttl_ms,
         .metadata = command->metadata,

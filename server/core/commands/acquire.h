@@ -70,6 +70,7 @@ struct acquisition {
     struct schedule_draft *draft;
     struct digest128 fingerprint;
     uint64_t estimate_ms;
+    uint64_t added_estimate_ms; /* as in struct grant_image */
     uint64_t ttl_ms;
     struct occurrence_key key;         /* the occurrence, named by the client or the service; no name: there is none */
     char name[FIRING_NAME_BYTES];      /* storage for the key's name if the client didn't send that name */
@@ -81,6 +82,8 @@ bool acquire_is_well_formed(const struct acquire_command *command);
 
 /* Runs the checks and sets `code`. It unpacks the schedule into the table's draft, and changes no stored state. */
 void acquire_decide(struct acquisition *acquisition, bool no_growth);
+/* The check of acquire_decide that sets `key`. Returns true if the request can't have that occurrence. */
+bool acquire_refuses_firing(struct acquisition *acquisition);
 /* Returns how many grants the schedule may have, for this request. That is the policy's `slots`, or LIMIT_SLOTS if the
  * default policy applies and this request and every live grant have `may_overlap`. */
 uint32_t acquire_count_own_slots(const struct acquisition *acquisition);

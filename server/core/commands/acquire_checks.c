@@ -6,6 +6,7 @@
  * (acquire_preview.c) can share them. */
 #include <string.h>
 
+#include "base/min_max.h"
 #include "core/commands/acquire.h"
 #include "core/commands/apply.h"
 #include "core/ledger/declare.h"
@@ -273,10 +274,9 @@ static bool acquire_refuses_ttl(struct acquisition *acquisition)
         return false;
     }
     const struct policy *policy = acquisition->policy;
-    uint64_t estimate_ms = policy->estimate_ms;
-    if (command->has_estimate && command->estimate_ms > estimate_ms && !draft_is_limited_notifier(acquisition->table)) {
-        estimate_ms = command->estimate_ms;
-    }
+    bool has_estimate = command->has_estimate && !draft_is_limited_notifier(acquisition->table);
+    uint64_t own_estimate_ms = has_estimate ? command->estimate_ms : 0;
+    uint64_t estimate_ms = MAX(own_estimate_ms, policy->estimate_ms);
     uint64_t minimum_ms = add_saturated(estimate_ms, policy->margin_ms);
     if (command->is_endless || (!command->has_ttl && estimate_ms == 0)) {
         acquisition->field = "ttl_ms";
@@ -286,6 +286,14 @@ static bool acquire_refuses_ttl(struct acquisition *acquisition)
     acquisition->estimate_ms = estimate_ms;
     acquisition->ttl_ms =
         command->has_ttl ? notifier_limit_ttl_ms(acquisition->table, command->ttl_ms, minimum_ms) : minimum_ms;
+    if (acquisition->table->numbers.rules_version >= RULES_VERSION_LENGTHENED_TTLS) {
+        const struct ttl_terms terms = {.own_estimate_ms = own_estimate_ms,
+                                        .margin_ms = policy->margin_ms,
+                                        .minimum_ms = minimum_ms,
+                                        .maximum_ms = policy->max_ttl_ms};
+        acquisition->ttl_ms = policy_lengthen_ttl_ms(&terms, acquisition->ttl_ms);
+        acquisition->added_estimate_ms = estimate_ms - own_estimate_ms;
+    }
     if (acquisition->ttl_ms >= minimum_ms && acquisition->ttl_ms <= policy->max_ttl_ms) {
         return false;
     }
@@ -495,7 +503,7 @@ static bool acquire_refuses_future(struct acquisition *acquisition, const struct
     return refuse(acquisition, OUTCOME_OUTSIDE_WINDOW);
 }
 
-static bool acquire_refuses_firing(struct acquisition *acquisition)
+bool acquire_refuses_firing(struct acquisition *acquisition)
 {
     const struct acquire_command *command = acquisition->command;
     if (is_named_by_service(command, &acquisition->draft->image)) {

@@ -64,6 +64,15 @@ void apply_forget_host(struct lock_table *table, struct slice host, struct outco
 void apply_put_drain(struct lock_table *table, bool no_growth, const struct put_drain_command *command,
                      struct outcome *outcome);
 void apply_delete_drain(struct lock_table *table, struct slice host, struct outcome *outcome);
+/* What decides whether the TTL of an acquire or a renewal is long enough. */
+struct ttl_terms {
+    uint64_t own_estimate_ms; /* how much longer the job runs by its holder's estimate, without the policy's */
+    uint64_t margin_ms;
+    uint64_t minimum_ms;
+    uint64_t maximum_ms;
+};
+/* Returns the minimum if only the policy makes `ttl_ms` too short, and otherwise `ttl_ms`. */
+uint64_t policy_lengthen_ttl_ms(const struct ttl_terms *terms, uint64_t ttl_ms);
 /* The holder of a notifier's lock keeps all other notifiers from working, even if it has died. So the lock's TTL is cut
  * to LIMIT_NOTIFIER_TTL_MS, or to `minimum_ms` if that is longer. A longer TTL is not refused, because clients of
  * earlier versions may ask for one. Both functions refer to the schedule in the table's draft. */

@@ -1,5 +1,6 @@
 /* The commands that set and delete a policy. A live grant keeps the terms under which it was granted, so neither
  * command changes a grant. After `slots` is lowered, a schedule can therefore have more grants than slots. */
+#include "base/min_max.h"
 #include "core/commands/apply.h"
 #include "core/model/feature_version.h"
 #include "core/store/draft.h"
@@ -86,4 +87,15 @@ void apply_delete_schedule(struct lock_table *table, const struct delete_schedul
     draft->image.has_policy = false;
     draft->image.policy = (struct policy_image){0};
     table_keep_unless_empty(table, handle, draft);
+}
+
+/* A host doesn't know the policy, so an admin who raises its estimate or margin must not lock the host out. The host
+ * answers only for its own estimate and the default margin, or the policy's margin if that is smaller. */
+uint64_t policy_lengthen_ttl_ms(const struct ttl_terms *terms, uint64_t ttl_ms)
+{
+    if (ttl_ms >= terms->minimum_ms || terms->minimum_ms > terms->maximum_ms) {
+        return ttl_ms;
+    }
+    uint64_t own_minimum_ms = terms->own_estimate_ms + MIN(terms->margin_ms, LIMIT_DEFAULT_MARGIN_MS);
+    return ttl_ms >= own_minimum_ms ? terms->minimum_ms : ttl_ms;
 }

@@ -26,12 +26,15 @@ static bool is_anothers(struct slice bound_holder, const struct run_image *run)
 
 /* ---- renew ---- */
 
-/* Returns the shortest TTL that a renewal may ask for: the rest of the job's estimated duration, plus the margin. */
-static uint64_t renewal_minimum_ms(const struct grant_image *grant, uint64_t now_ms)
+/* A renewal's minimum TTL is the rest of the job's estimated duration, plus the margin. */
+static struct ttl_terms renewal_terms(const struct grant_image *grant, uint64_t now_ms)
 {
     uint64_t elapsed_ms = now_ms - grant->granted_ms;
     uint64_t rest_ms = grant->estimate_ms > elapsed_ms ? grant->estimate_ms - elapsed_ms : 0;
-    return rest_ms + grant->margin_ms;
+    return (struct ttl_terms){.own_estimate_ms = rest_ms - MIN(rest_ms, grant->added_estimate_ms),
+                              .margin_ms = grant->margin_ms,
+                              .minimum_ms = phase_fixes_deadline(grant) ? 0 : rest_ms + grant->margin_ms,
+                              .maximum_ms = grant->max_ttl_ms};
 }
 
 /* A delayed renewal can be applied after later ones, when the holder already relies on the deadline that those have
@@ -101,11 +104,14 @@ void apply_renew(struct lock_table *table, const struct renew_command *command, 
     }
     uint64_t ttl_ms = command->has_ttl ? command->ttl_ms : grant->granted_ttl_ms;
     ttl_ms = notifier_limit_ttl_ms(table, ttl_ms, grant->estimate_ms + grant->margin_ms);
-    uint64_t minimum_ms = phase_fixes_deadline(grant) ? 0 : renewal_minimum_ms(grant, table->numbers.now_ms);
-    if (ttl_ms < minimum_ms || ttl_ms > grant->max_ttl_ms) {
-        outcome->code = ttl_ms < minimum_ms ? OUTCOME_TTL_TOO_SHORT : OUTCOME_TTL_TOO_LONG;
-        outcome->minimum_ms = minimum_ms;
-        outcome->maximum_ms = grant->max_ttl_ms;
+    const struct ttl_terms terms = renewal_terms(grant, table->numbers.now_ms);
+    if (table->numbers.rules_version >= RULES_VERSION_LENGTHENED_TTLS) {
+        ttl_ms = policy_lengthen_ttl_ms(&terms, ttl_ms);
+    }
+    if (ttl_ms < terms.minimum_ms || ttl_ms > terms.maximum_ms) {
+        outcome->code = ttl_ms < terms.minimum_ms ? OUTCOME_TTL_TOO_SHORT : OUTCOME_TTL_TOO_LONG;
+        outcome->minimum_ms = terms.minimum_ms;
+        outcome->maximum_ms = terms.maximum_ms;
         outcome->estimate_ms = grant->estimate_ms;
         outcome->margin_ms = grant->margin_ms;
         return;

@@ -537,14 +537,22 @@ static bool pause_began_after_due(struct lock_table *table, const struct firing_
            pause->created_wall_ms / 1000 > record->planned_s;
 }
 
-bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason)
+/* Returns the record of the firing that was refused, or NULL. Sets `is_new` if the record had to be created. */
+static struct firing_image *find_refused(struct lock_table *table, const struct firing_request *request, bool *is_new)
 {
     struct schedule_draft *draft = &table->draft;
     size_t position = ledger_find(draft, request->key);
     position = position != LEDGER_NONE ? position : find_twin(draft, request->key, request->facts);
-    bool has_changed = position == LEDGER_NONE && open_for_refusal(table, request);
-    position = has_changed ? ledger_find(draft, request->key) : position;
-    struct firing_image *record = position == LEDGER_NONE ? NULL : &draft->firings[position];
+    *is_new = position == LEDGER_NONE && open_for_refusal(table, request);
+    position = *is_new ? ledger_find(draft, request->key) : position;
+    return position == LEDGER_NONE ? NULL : &draft->firings[position];
+}
+
+bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason)
+{
+    struct schedule_draft *draft = &table->draft;
+    bool has_changed;
+    struct firing_image *record = find_refused(table, request, &has_changed);
     enum reason_source source = source_of_refusal(table, request, reason);
     if (record != NULL && record->reason == FIRING_REASON_REBOOTING &&
         table->numbers.rules_version >= RULES_VERSION_REBOOT_DELAYS) {
@@ -573,6 +581,24 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
     }
     if (has_changed) {
         draft->image.timetable.idle_since_s = 0;
+    }
+    return has_changed;
+}
+
+bool firing_note_ttl_refusal(struct lock_table *table, const struct firing_request *request, enum ttl_refusal refusal)
+{
+    struct timetable_image *timetable = &table->draft.image.timetable;
+    bool has_changed;
+    struct firing_image *record = find_refused(table, request, &has_changed);
+    if (record != NULL && firing_is_waiting(record) && record->reason == FIRING_REASON_NOBODY_ASKED &&
+        record->ttl_refusal == TTL_REFUSAL_NONE && !window_is_over(table, record)) {
+        bool has_room = table_has_room(table, (struct table_growth){.bytes = request->holder.len});
+        timetable->ttl_refused_holder = has_room ? request->holder : slice_of(NULL);
+        record->ttl_refusal = refusal;
+        has_changed = true;
+    }
+    if (has_changed) {
+        timetable->idle_since_s = 0;
     }
     return has_changed;
 }

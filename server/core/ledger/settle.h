@@ -66,8 +66,11 @@ void firing_note_grant(struct lock_table *table, const struct firing_request *re
  * A missing record may be created. The reason is stored only in an open record without an attempt or a live grant, and
  * from feature version 5 on, only until the firing's window has ended.
  *
- * This function and the next need a timetable, send no event, and return whether the draft has changed. */
+ * This function and the next two need a timetable, send no event, and return whether the draft has changed. */
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason);
+/* Records that the request was refused for its TTL, if the firing is waiting and no host is known to have requested it.
+ * A missing record may be created. */
+bool firing_note_ttl_refusal(struct lock_table *table, const struct firing_request *request, enum ttl_refusal refusal);
 /* If the timetable does not plan the requested instant, stores the occurrence and the holder as the timetable's last
  * unplanned request. Does nothing if the same occurrence is already stored. */
 bool firing_note_unplanned(struct schedule_draft *draft, const struct firing_request *request);

@@ -111,6 +111,12 @@ static bool note_is_sound(const struct refusal_note *note, const struct table_im
            is_instant(note->planned_s) && note->trigger < numbers->next_token && firing_reason_is_miss(note->reason);
 }
 
+static bool refused_holder_is_sound(struct slice holder, const struct table_image *numbers)
+{
+    return !slice_is_present(holder) ||
+           (numbers->rules_version >= RULES_VERSION_TTL_REFUSALS && is_within(holder, LIMIT_NAME_BYTES));
+}
+
 static bool timetable_is_sound(const struct timetable_image *timetable, const struct table_image *numbers)
 {
     return timetable_field_out_of_range(&timetable->definition) == NULL && timetable->next_s >= 0 &&
@@ -118,7 +124,7 @@ static bool timetable_is_sound(const struct timetable_image *timetable, const st
            is_instant(timetable->idle_since_s) && change_is_sound(timetable, numbers) &&
            unplanned_is_sound(timetable) && declarers_are_sound(timetable) && presence_is_sound(timetable, numbers) &&
            outdated_hosts_are_sound(timetable, numbers) && note_is_sound(&timetable->note, numbers) &&
-           cause_is_sound(&timetable->note, numbers);
+           cause_is_sound(&timetable->note, numbers) && refused_holder_is_sound(timetable->ttl_refused_holder, numbers);
 }
 
 /* ---- records ---- */
@@ -136,6 +142,10 @@ static bool reason_is_sound(const struct firing_image *record, const struct tabl
     }
     if (record->is_paused_later &&
         (record->state != FIRING_OPEN || numbers->rules_version < RULES_VERSION_LATER_PAUSES)) {
+        return false;
+    }
+    if (record->ttl_refusal != TTL_REFUSAL_NONE &&
+        (record->ttl_refusal > TTL_REFUSAL_TOO_LONG || numbers->rules_version < RULES_VERSION_TTL_REFUSALS)) {
         return false;
     }
     if (record->has_rebooted && (record->token == 0 || numbers->rules_version < RULES_VERSION_REBOOT_HISTORY)) {

@@ -195,6 +195,10 @@
 #define RULES_VERSION_FIRST_STAGES       11u
 /* The version of release 1.2.0. Each behaviour that the release adds has a name of its own below, with this value. */
 #define RULES_VERSION_RELEASE_1_2        12u
+/* An acquire or a renewal whose TTL is too short only for the policy gets the minimum TTL instead of a refusal. */
+#define RULES_VERSION_LENGTHENED_TTLS    12u
+/* A firing's record notes that a host was refused for its TTL, and the timetable stores that host's name. */
+#define RULES_VERSION_TTL_REFUSALS       12u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

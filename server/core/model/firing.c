@@ -46,6 +46,14 @@ const char *firing_reason_name(enum firing_reason reason)
     return reason_names[reason];
 }
 
+const char *firing_shown_reason(enum firing_reason reason, enum ttl_refusal refusal)
+{
+    if (reason != FIRING_REASON_NOBODY_ASKED || refusal == TTL_REFUSAL_NONE) {
+        return firing_reason_name(reason);
+    }
+    return refusal == TTL_REFUSAL_TOO_SHORT ? "ttl_too_short" : "ttl_too_long";
+}
+
 bool firing_reason_parse(struct slice name, enum firing_reason *reason)
 {
     for (int i = FIRING_REASON_NONE + 1; i < FIRING_REASONS; i++) {

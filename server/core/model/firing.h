@@ -125,6 +125,8 @@ static inline bool run_report_is_empty(const struct run_report *report)
  * in apply. */
 const char *run_report_field_out_of_range(const struct run_report *report, bool has_failed);
 
+enum ttl_refusal { TTL_REFUSAL_NONE, TTL_REFUSAL_TOO_SHORT, TTL_REFUSAL_TOO_LONG };
+
 /* One record, as it is stored. A range stands for `count` missed firings from first_s to planned_s. */
 struct firing_image {
     int64_t planned_s;
@@ -168,6 +170,9 @@ struct firing_image {
     /* The reason became `frozen` through a pause that began after the firing had come due. Set only in an open record.
      * Since feature version 11. */
     bool is_paused_later;
+    /* A host has requested the firing, and was refused for its TTL. The reason stays `nobody_asked`, so that every
+     * other reason takes precedence, as when a client asks again with another TTL. Since feature version 12. */
+    enum ttl_refusal ttl_refusal;
     /* If a pause or drain blocks the firing: the time at which a tick will close the record, unless the block ends
      * first (ledger/skips.h); otherwise 0. Set only in an open record of a participant. Since feature version 7. */
     int64_t skip_s;
@@ -193,6 +198,15 @@ static inline bool firing_has_been_missed(const struct firing_image *record)
 {
     return record->state == FIRING_MISSED || record->was_missed;
 }
+
+/* Returns the refusal that explains why the firing has not started, if no other reason does. */
+static inline enum ttl_refusal firing_ttl_refusal(const struct firing_image *record)
+{
+    return record->reason == FIRING_REASON_NOBODY_ASKED ? record->ttl_refusal : TTL_REFUSAL_NONE;
+}
+
+/* Returns the reason that users see: the code of the refusal if there is one, and otherwise the name of `reason`. */
+const char *firing_shown_reason(enum firing_reason reason, enum ttl_refusal refusal);
 
 /* The details of a refused acquire that status needs in addition to the firing's reason. */
 struct refusal_cause {

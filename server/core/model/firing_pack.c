@@ -48,6 +48,7 @@ void pack_timetable(struct packing *out, struct schedule_draft *draft)
     put_slice(out, &timetable->note.cause.halting_host);
     put_number(out, timetable->note.cause.has_stage_failed);
     put_signed(out, timetable->note.wall_ms);
+    put_slice(out, &timetable->ttl_refused_holder);
     for (struct declarer_image *declarer = draft->declarers; declarer < draft->declarers + timetable->n_declarers;
          declarer++) {
         declarer->name = slice_is_present(declarer->name) ? declarer->name : slice_of("");
@@ -105,6 +106,7 @@ void unpack_timetable(struct packed *in, struct schedule_draft *draft)
     timetable->note.cause.halting_host = take_slice(in);
     timetable->note.cause.has_stage_failed = take_number(in) != 0;
     timetable->note.wall_ms = take_signed(in);
+    timetable->ttl_refused_holder = take_slice(in);
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         draft->declarers[i].name = take_slice(in);
         draft->declarers[i].hash = take_number(in);
@@ -205,6 +207,7 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
 #define RECORD_HAS_OUTLIVED  32768u
 #define RECORD_IS_IN_DOUBT   65536u
 #define RECORD_PAUSED_LATER  131072u
+#define RECORD_TTL_SHIFT     18u /* the two bits from here on hold `ttl_refusal` */
 #define RECORD_STATE_BITS    3u
 #define RECORD_LENGTH_BYTES  2u
 
@@ -218,7 +221,8 @@ static unsigned record_flags(const struct firing_image *record)
            (record->skip_s != 0 ? RECORD_HAS_SKIP : 0) | (record->is_excused ? RECORD_IS_EXCUSED : 0) |
            (record->has_rebooted ? RECORD_HAS_REBOOTED : 0) | (record->is_unreported ? RECORD_IS_UNREPORTED : 0) |
            (record->lacks_result ? RECORD_LACKS_RESULT : 0) | (record->outlived_ms != 0 ? RECORD_HAS_OUTLIVED : 0) |
-           (record->is_in_doubt ? RECORD_IS_IN_DOUBT : 0) | (record->is_paused_later ? RECORD_PAUSED_LATER : 0);
+           (record->is_in_doubt ? RECORD_IS_IN_DOUBT : 0) | (record->is_paused_later ? RECORD_PAUSED_LATER : 0) |
+           (unsigned)record->ttl_refusal << RECORD_TTL_SHIFT;
 }
 
 static void pack_record(struct packing *out, struct firing_image *record)
@@ -281,6 +285,7 @@ static void unpack_record(struct packed *in, struct firing_image *record)
                                     .lacks_result = (flags & RECORD_LACKS_RESULT) != 0,
                                     .is_in_doubt = (flags & RECORD_IS_IN_DOUBT) != 0,
                                     .is_paused_later = (flags & RECORD_PAUSED_LATER) != 0,
+                                    .ttl_refusal = (enum ttl_refusal)(flags >> RECORD_TTL_SHIFT & 3u),
                                     .has_exit_code = (flags & RECORD_HAS_EXIT_CODE) != 0};
     record->planned_s = take_signed(in);
     record->first_s = record->planned_s;

@@ -97,6 +97,8 @@ struct grant_image { /* a live grant; the run with the same fencing token has it
     enum grant_phase phase;
     int64_t phase_wall_ms;
     struct reboot_image reboot; /* set only if `phase` is not PHASE_NONE */
+    /* By how much the policy has raised `estimate_ms` above the acquire's own estimate. Since feature version 12. */
+    uint64_t added_estimate_ms;
 };
 struct run_image {
     uint64_t token;

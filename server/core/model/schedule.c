@@ -339,7 +339,8 @@ static size_t count_timetable_bytes(const struct timetable_image *timetable)
 {
     size_t bytes = COUNTED_TIMETABLE_BYTES + timetable->definition.cron.len + timetable->definition.timezone.len +
                    timetable->unlisted.len + timetable->info.description.len + timetable->info.source.len +
-                   timetable->note.message.len + timetable->note.cause.halting_host.len;
+                   timetable->note.message.len + timetable->note.cause.halting_host.len +
+                   timetable->ttl_refused_holder.len;
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         bytes += COUNTED_DECLARER_BYTES + timetable->declarers[i].name.len;
     }

@@ -20,6 +20,7 @@
 #define GRANT_HAS_OTHER_MAX_TTL  16u
 #define GRANT_HAS_METADATA       32u
 #define GRANT_HAS_PHASE          64u
+#define GRANT_HAS_ADDED_ESTIMATE 128u
 
 static unsigned grant_flags(const struct grant_image *grant)
 {
@@ -29,7 +30,8 @@ static unsigned grant_flags(const struct grant_image *grant)
            (grant->margin_ms != LIMIT_DEFAULT_MARGIN_MS ? GRANT_HAS_OTHER_MARGIN : 0) |
            (grant->max_ttl_ms != LIMIT_TTL_MS ? GRANT_HAS_OTHER_MAX_TTL : 0) |
            (slice_is_present(grant->metadata) ? GRANT_HAS_METADATA : 0) |
-           (grant->phase != PHASE_NONE ? GRANT_HAS_PHASE : 0);
+           (grant->phase != PHASE_NONE ? GRANT_HAS_PHASE : 0) |
+           (grant->added_estimate_ms != 0 ? GRANT_HAS_ADDED_ESTIMATE : 0);
 }
 
 /* `granted_ms` is not stored, because the grant's run has the same value (see complete_grant). */
@@ -46,6 +48,9 @@ static void pack_grant(struct packing *out, struct grant_image *grant)
     }
     if ((flags & GRANT_HAS_ESTIMATE) != 0) {
         put_number(out, grant->estimate_ms);
+    }
+    if ((flags & GRANT_HAS_ADDED_ESTIMATE) != 0) {
+        put_number(out, grant->added_estimate_ms);
     }
     if ((flags & GRANT_HAS_OTHER_MARGIN) != 0) {
         put_number(out, grant->margin_ms);
@@ -348,6 +353,7 @@ static void unpack_grant(struct packed *in, struct grant_image *grant)
     grant->deadline_ms += (flags & GRANT_HAS_OTHER_DEADLINE) != 0 ? take_difference(in, 0) : 0;
     grant->granted_ttl_ms = (flags & GRANT_HAS_OTHER_TTL) != 0 ? take_number(in) : grant->ttl_ms;
     grant->estimate_ms = (flags & GRANT_HAS_ESTIMATE) != 0 ? take_number(in) : 0;
+    grant->added_estimate_ms = (flags & GRANT_HAS_ADDED_ESTIMATE) != 0 ? take_number(in) : 0;
     grant->margin_ms = (flags & GRANT_HAS_OTHER_MARGIN) != 0 ? take_number(in) : LIMIT_DEFAULT_MARGIN_MS;
     grant->max_ttl_ms = (flags & GRANT_HAS_OTHER_MAX_TTL) != 0 ? take_number(in) : LIMIT_TTL_MS;
     grant->metadata = (flags & GRANT_HAS_METADATA) != 0 ? take_slice(in) : (struct slice){0};

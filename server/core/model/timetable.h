@@ -240,6 +240,8 @@ struct timetable_image {
     bool has_had_agent; /* an agent has declared the timetable; since feature version 11 */
     struct job_info info;
     struct refusal_note note;
+    /* The host whose request last set a record's `ttl_refusal`; absent: none. Since feature version 12. */
+    struct slice ttl_refused_holder;
     int64_t expected_wall_ms; /* since when `info.expected_every_ms` has been set, or 0; since feature version 6 */
     /* The firing of the acquire that last changed the expression or zone, if it was still due then; otherwise 0. An
      * earlier timetable may have opened that firing, and another host may have got it. Since feature version 11. */

@@ -399,6 +399,9 @@ static void history_set_problem(struct job_history *history, const struct deriva
     if (!derivation->is_brief && record->state == FIRING_MISSED && record->reason == FIRING_REASON_COULD_NOT_START) {
         show_failed_start(&draft->image, &history->problem.view);
     }
+    if (firing_ttl_refusal(record) != TTL_REFUSAL_NONE) {
+        history->problem.view.record.holder = draft->image.timetable.ttl_refused_holder;
+    }
     if (record->reason == FIRING_REASON_HALTED && !slice_is_present(history->problem.view.message) &&
         draft->firings[0].reason == FIRING_REASON_HALTED) {
         /* The schedule stores the halting host only for its newest refusal, so take it from the newest record. */

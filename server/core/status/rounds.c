@@ -180,6 +180,7 @@ struct round_note round_note_of(const struct lock_table *table, const struct per
                                                 [FIRING_MISSED] = ROUND_MISSED};
     struct round_note note = {.result = results[record->state],
                               .reason = record->reason,
+                              .ttl_refusal = record->ttl_refusal,
                               .has_exit_code = record->has_exit_code,
                               .exit_code = record->exit_code,
                               .stage = rolling_stage(&table->draft.image.rolling)};

@@ -71,6 +71,7 @@ static void assert_firing_equal(const struct firing_image *a, const struct firin
     SAME(lacks_result);
     SAME(is_in_doubt);
     SAME(is_paused_later);
+    SAME(ttl_refusal);
     SAME(was_missed);
     SAME(has_exit_code);
     SAME(exit_code);
@@ -294,6 +295,7 @@ static void assert_timetable_image_equal(const struct timetable_image *a, const 
     SAME(changed_wall_ms);
     SAME(last_closed_s);
     SAME(idle_since_s);
+    SAME_SLICE(ttl_refused_holder);
     SAME_SLICE(unplanned_occurrence);
     SAME_SLICE(unplanned_holder);
     SAME(n_declarers);

@@ -89,6 +89,7 @@ static void assert_grant_image_equal(const struct grant_image *a, const struct g
     assert_int_equal(a->deadline_ms, b->deadline_ms);
     assert_int_equal(a->ttl_ms, b->ttl_ms);
     assert_int_equal(a->granted_ttl_ms, b->granted_ttl_ms);
+    assert_int_equal(a->added_estimate_ms, b->added_estimate_ms);
     assert_int_equal(a->estimate_ms, b->estimate_ms);
     assert_int_equal(a->margin_ms, b->margin_ms);
     assert_int_equal(a->max_ttl_ms, b->max_ttl_ms);

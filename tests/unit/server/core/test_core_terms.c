@@ -58,6 +58,36 @@ static void the_ttl_rule_is_the_policys(void **state)
     fixture_close(&f);
 }
 
+static void a_policy_lengthens_a_ttl_that_would_do_without_it(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    struct policy policy = policy_default();
+    policy.estimate_ms = 20 * MINUTE_MS;
+    policy.margin_ms = 2 * MINUTE_MS;
+    policy.max_ttl_ms = HOUR_MS;
+    expect_code(fixture_put(&f, "job", policy), OUTCOME_DONE);
+    uint64_t own_ms = 5 * MINUTE_MS + LIMIT_DEFAULT_MARGIN_MS;
+    expect_code(fixture_acquire(&f, (struct ask){.ttl_ms = own_ms - 1, .estimate_ms = 5 * MINUTE_MS}),
+                OUTCOME_TTL_TOO_SHORT);
+    /* The policy's margin takes the minimum beyond the maximum. */
+    expect_code(fixture_acquire(&f, (struct ask){.ttl_ms = HOUR_MS, .estimate_ms = 59 * MINUTE_MS}),
+                OUTCOME_TTL_TOO_SHORT);
+    uint64_t token = fixture_grant(&f, (struct ask){.ttl_ms = own_ms, .estimate_ms = 5 * MINUTE_MS});
+    assert_int_equal(f.outcome.grant.ttl_ms, 22 * MINUTE_MS);
+
+    f.now_ms += MINUTE_MS;
+    expect_code(fixture_renew(&f, "job", token, own_ms - MINUTE_MS - 1), OUTCOME_TTL_TOO_SHORT);
+    expect_code(fixture_renew(&f, "job", token, own_ms - MINUTE_MS), OUTCOME_DONE);
+    assert_int_equal(f.outcome.grant.ttl_ms, 21 * MINUTE_MS);
+    f.now_ms += 20 * MINUTE_MS;
+    expect_code(fixture_renew(&f, "job", token, LIMIT_DEFAULT_MARGIN_MS - 1), OUTCOME_TTL_TOO_SHORT);
+    expect_code(fixture_renew(&f, "job", token, LIMIT_DEFAULT_MARGIN_MS), OUTCOME_DONE);
+    assert_int_equal(f.outcome.grant.remaining_ms, 2 * MINUTE_MS);
+    fixture_close(&f);
+}
+
 static void a_grant_keeps_the_terms_it_was_granted_under(void **state)
 {
     (void)state;
@@ -300,6 +330,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(the_ttl_rule_is_the_policys),
+        cmocka_unit_test(a_policy_lengthens_a_ttl_that_would_do_without_it),
         cmocka_unit_test(a_grant_keeps_the_terms_it_was_granted_under),
         cmocka_unit_test(an_occurrence_may_be_tried_as_often_as_the_policy_says),
         cmocka_unit_test(late_success_of_an_attempt_closes_nothing_once_there_is_another),
