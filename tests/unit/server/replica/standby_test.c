@@ -326,13 +326,15 @@ static void a_waiter_declares_once(void **state)
     request_acquire(cluster_other(&cluster, leader), &waiter, acquire, WAIT_MS);
     expect_waiting(leader, "job", 2);
     assert_int_equal(cursor_s(leader, "job"), NOON_S + HOUR_S);
-    declare(leader, "job", declaration_cron("@daily", "UTC"));
+    declare(leader, "job", declaration_cron("@manual", "UTC")); /* which any new declaration would replace */
+    int64_t manual_s = cursor_s(leader, "job");
+    assert_int_not_equal(manual_s, NOON_S + HOUR_S);
     ask_released(leader, "job", token, RUN_SUCCEEDED);
     expect_granted(&cluster, &first.ask);
     ask_released(leader, "job", first.ask.token, RUN_SUCCEEDED);
     expect_granted(&cluster, &waiter.ask);
     assert_int_equal(waiter.notes.declaration, DECLARATION_DIFFERS);
-    assert_int_equal(cursor_s(leader, "job"), NOON_S + 12 * HOUR_S);
+    assert_int_equal(cursor_s(leader, "job"), manual_s);
     cluster_close(&cluster);
 }
 
