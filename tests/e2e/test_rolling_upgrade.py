@@ -11,6 +11,7 @@ import harness
 import marks
 import upgrade_fleet
 import upgrade_misses
+import upgrade_moves
 import upgrade_reboots
 import upgrade_restores
 import upgrade_scripts
@@ -80,7 +81,7 @@ def grow_until_snapshot(node):
 def fill(node):
     """Both programs apply every kind of state that the release knows, so that their hashes can be compared."""
     part = unique("mixed")
-    for module in (upgrade_fleet, upgrade_stages, upgrade_reboots, upgrade_scripts, upgrade_misses, upgrade_restores):
+    for module in (upgrade_fleet, upgrade_stages, upgrade_reboots, upgrade_scripts, upgrade_misses, upgrade_restores, upgrade_moves):
         module.fill(node, part)
 
 

@@ -11,6 +11,7 @@ import marks
 import upgrade
 import upgrade_fleet
 import upgrade_misses
+import upgrade_moves
 import upgrade_reboots
 import upgrade_restores
 import upgrade_scripts
@@ -120,6 +121,8 @@ def check_release(version):
             upgrade_scripts.check_in_force(node, part)
         if misses:
             upgrade_misses.check_in_force(node, part)
+    for part in expected.get("moves", ()):  # from 1.1.0 on
+        upgrade_moves.check_in_force(node, part)
     if scripts:
         equal(node.stop(), 0, "exit")
         node.start(env=clock_after(expected["state"], seconds=8 * DAY // 1000)).wait_ready()

@@ -21,6 +21,7 @@ from upgrade_misses import end_timetables, reasons_of, trigger
 from upgrade_reboots import ask_to_reboot, begin_turn
 
 RESTORED = "across-restore"
+DOUBTED = "open-at-restore"
 
 
 def pause(node: Node, scope: str) -> Any:
@@ -38,6 +39,8 @@ def restore_yesterday(node: Node) -> None:
     node.start(env=clock).wait_ready()
     declare(node, RESTORED, every_ms=1000)
     wait_for(lambda: ledger.firings(node, RESTORED), "the job has a firing")
+    declare(node, DOUBTED, cron="@manual")
+    doubted = trigger(node, DOUBTED)
     backup = save(node, f"{node.directory}.backup")
     saved = len(ledger.firings(node, RESTORED))
     wait_for(lambda: len(ledger.firings(node, RESTORED)) > saved + 1, "the backup lacks a firing", pause=0.1)
@@ -50,6 +53,7 @@ def restore_yesterday(node: Node) -> None:
     end_timetables(node, {RESTORED: {}})
     check(pause(node, "*")["actor"] != BY_OPS["actor"], "a longer pause keeps the restore's actor")
     done(node.request("DELETE", "/freezes/*"))
+    check("result unknown" in ledger.wait_closed(node, DOUBTED, doubted)["message"], "a trigger from the backup is in doubt, since feature version 11")
     equal(node.stop(), 0, "exit")
 
 

@@ -18,6 +18,7 @@ import harness  # noqa: E402
 import upgrade  # noqa: E402
 import upgrade_fleet  # noqa: E402
 import upgrade_misses  # noqa: E402
+import upgrade_moves  # noqa: E402
 import upgrade_reboots  # noqa: E402
 import upgrade_restores  # noqa: E402
 import upgrade_scripts  # noqa: E402
@@ -110,6 +111,7 @@ def main():
     upgrade_scripts.fill(node, in_snapshot)
     upgrade_misses.fill(node, in_snapshot)
     upgrade_restores.fill(node, in_snapshot)
+    upgrade_moves.fill(node, in_snapshot)
     upgrade_reboots.forget_agent(node, in_snapshot)
     upgrade_fleet.wait_down(node)
     upgrade_fleet.beat(node, "up-in-snapshot", "backup")
@@ -126,6 +128,7 @@ def main():
     upgrade_reboots.fill(node, in_log)
     upgrade_scripts.fill(node, in_log)
     upgrade_misses.fill(node, in_log)
+    upgrade_moves.fill(node, in_log)
     upgrade_reboots.forget_agent(node, in_log)
     upgrade_fleet.wait_down(node)  # an agent that is up would go down while a test compares the state
     for i in range(10):  # so that a hash is logged after it
@@ -139,6 +142,7 @@ def main():
     expected["scripts"] = upgrade_scripts.state_of(node)
     expected["misses"] = upgrade_misses.state_of(node)
     expected["restores"] = upgrade_restores.state_of(node)
+    expected["moves"] = upgrade_fleet.PARTS
     equal(node.stop(), 0, "exit")
     equal(sorted(os.listdir(os.path.join(node.directory, "snapshot"))), snapshots, "the snapshots, which must leave the rest in the log")
     expected["hashes"] = {str(index): sorted(values)[0] for index, values in sorted(upgrade.hashes(node).items())[-5:]}

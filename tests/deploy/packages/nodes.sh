@@ -1,6 +1,6 @@
 #!/bin/sh
 # A part of run.sh, in a network of its own: three hosts under systemd go through docs/operations/manual-install.md, and through
-# what happens to services. n2 starts with the packages of 1.0.0.
+# what happens to services. n2 starts with the packages of the last release.
 #
 #   nodes.sh SYSTEMS SUITE
 # shellcheck disable=SC2016 # much is expanded on the hosts
@@ -331,7 +331,7 @@ check 'a node that was told nothing founds nothing, and says what to do' unconfi
 check 'the nodes are configured' configure
 check 'the first node is up, and waits for the others' waits_for_others
 check 'the cluster is founded' founded
-check 'an upgrade from 1.0.0 asks nothing, restarts the node, and leaves its configuration' upgrades
+check 'an upgrade from the last release asks nothing, restarts the node, and leaves its configuration' upgrades
 check 'it is protected' is_protected
 check 'reload reads the tokens again, and ends no node' reloads
 check 'a leader is stopped, another one leads, and it comes back' stops_and_starts

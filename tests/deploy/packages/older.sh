@@ -1,11 +1,12 @@
 #!/bin/sh
-# Assembles batond and baton packages from the programs, units, conffile and maintainer scripts of 1.0.0, and copies the libraries
+# Assembles batond and baton packages from the programs, units, conffile and maintainer scripts of the last release, and copies the libraries
 # that batond carries. That release's own deploy/packages.sh would compile everything once more.
 #
 #   older.sh DIR
 set -eu
 root=$(cd "$(dirname "$0")/../../.." && pwd)
-programs=$(dirname "$("$root/tests/upgrade/build.sh" 1.0.0)")
+version=$(awk 'END { print $1 }' "$root/tests/upgrade/releases")
+programs=$(dirname "$("$root/tests/upgrade/build.sh" "$version")")
 mkdir -p "$1" && cd "$1"
 git -C "$root" archive "$(basename "$programs"):deploy/packages" | tar -x
 
@@ -21,8 +22,8 @@ assemble() {
     for script in postinst prerm postrm; do
         install -D "debian/$package.$script" "$package/DEBIAN/$script"
     done
-    printf '%s\n' "Package: $package" 'Version: 1.0.0-0' "Architecture: $(dpkg --print-architecture)" 'Maintainer: tests' \
-        'Description: baton 1.0.0' >"$package/DEBIAN/control"
+    printf '%s\n' "Package: $package" "Version: $version-0" "Architecture: $(dpkg --print-architecture)" 'Maintainer: tests' \
+        "Description: baton $version" >"$package/DEBIAN/control"
     dpkg-deb -Znone -b "$package" .
 }
 

@@ -106,7 +106,7 @@ done
 check 'packages are made' end packages
 check 'RPMs are made' rpms
 check 'a newer version is made' newer_packages "$scratch/versions/newer"
-check 'the packages of 1.0.0 are made' "$here/older.sh" "$scratch/versions/older"
+check 'the packages of the last release are made' "$here/older.sh" "$scratch/versions/older"
 for each in $suites; do
     check "a stock $each has all that the packages need" end "$each"
 done
