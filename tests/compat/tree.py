@@ -32,15 +32,7 @@ PROGRAMS = {
     "tests/themisdb/node.cpp": "tests/themisdb/themisdb_node",
 }
 # A file of the release, a text in it, and its replacement. Without these edits, whole suites would fail before they test anything.
-EDITS = (
-    # The changelog's upgrade step for Python programs
-    ("tests/conformance/drivers/python.py", "import baton\n", "import baton_client as baton\n"),
-    ("tests/python/test_python_network.py", "import baton\n", "import baton_client as baton\n"),
-    # The hello of a mock peer, which claims a protocol and a feature version from before 1.0.0
-    ("tests/e2e/peerwire.py", "field_varint(2, 1), field_varint(3, 1), field_varint(4, 1)", "field_varint(2, 2), field_varint(3, 1), field_varint(4, 10)"),
-    # A private field that no longer exists
-    ("client/go/scheduled_test.go", "plan.marked", "plan.Cron"),
-)
+EDITS: tuple[tuple[str, str, str], ...] = ()
 
 
 def last_release() -> tuple[str, str]:
