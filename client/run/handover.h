@@ -28,7 +28,7 @@ enum { HANDOVER_MESSAGE_BYTES = 32768 }; /* the maximum size of any message on t
 
 struct handover {
     json_t *grant;                             /* the response with the grant; NULL: no agent started this process */
-    json_t *timetable;                         /* as in the request; NULL if the service doesn't support timetables */
+    json_t *timetable;                         /* as in the request */
     uint64_t sent_ns;                          /* CLOCK_BOOTTIME just before the acquire was sent */
     const char *endpoint;                      /* the endpoint to try first */
     const json_t *addresses;                   /* for `known_addresses_import`; set only by `handover_receive` */
