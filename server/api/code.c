@@ -46,7 +46,7 @@ static const struct api_code_row rows[] = {
     {"last_voter", 409, "This is the last voter"},
     {"would_lose_quorum", 409, "Too few voters would be left"},
     {"no_timetable", 422, "The schedule has no timetable"},
-    {"timetable_outdated", 422, "The host's timetable is outdated"},
+    {"timetable_outdated", 422, "The job runs at another time"},
     {"outside_window", 409, "No firing is due"},
     {"unknown_revision", 409, "The revision is unknown"},
     {"host_is_up", 409, "The host is up"},

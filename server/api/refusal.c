@@ -8,6 +8,7 @@
 #include "api/render.h"
 #include "base/limits.h"
 #include "base/shell.h"
+#include "core/model/instant.h"
 #include "core/model/released_outcome.h"
 #include "shared/time/duration.h"
 
@@ -69,8 +70,8 @@ static const struct refusal_row refusals[] = {
     {OUTCOME_NO_TIMETABLE, "it has no timetable",
      "The job has no timetable, so it has no firings. Set one with PUT /schedules/ID/timetable, or start the "
      "agent that runs the job."},
-    {OUTCOME_TIMETABLE_OUTDATED, "this host's timetable is outdated",
-     "This host's timetable is outdated. Correct the job on this host."},
+    {OUTCOME_TIMETABLE_OUTDATED, "the job runs at another time",
+     "The job runs at another time than this host declares. Correct the job wherever its time is wrong."},
     {OUTCOME_OUTSIDE_WINDOW, "no firing is due",
      "The window of the last firing has closed, or the timetable changed after it. Try again at next_at, or have an "
      "admin trigger a firing."},
@@ -456,17 +457,26 @@ static void write_obstacle(const struct api_request *request, const struct outco
     buffer_printf(detail, ". %s", obstacles[obstacle].advice);
 }
 
-/* Names both timetables, and the two ways to make them agree. */
-static void write_outdated(const struct acquire_command *acquire, const struct timetable_plan *in_force,
+/* Names the run that has taken this host's place, both timetables, and the two ways to make them agree. */
+static void write_outdated(const struct acquire_command *acquire, const struct timetable_view *in_force,
                            struct buffer *detail)
 {
     const struct timetable_definition *own = &acquire->declaration->definition;
-    buffer_printf(detail, "This host's timetable (");
+    const struct firing_image *last = &in_force->last_firing.record;
+    if (in_force->has_last_firing && last->attempts > 0) {
+        char started[INSTANT_TEXT_BYTES];
+        instant_render(last->started_wall_ms / 1000, started);
+        buffer_printf(detail, "%.*s ran the job at %s. ", SLICE_PRINT(last->holder), started);
+    }
+    buffer_printf(detail, "The %s is ",
+                  in_force->plan.definition.is_enforced ? "enforced timetable" : "timetable in force");
+    timetable_append_times(detail, &in_force->plan.definition);
+    buffer_printf(detail, ", but this host has ");
     timetable_append_times(detail, own);
-    buffer_printf(detail, ") is outdated: the job now has ");
-    timetable_append_times(detail, &in_force->definition);
-    buffer_printf(detail, ". Correct the job on this host. If this host is right, run: baton schedule set ");
+    buffer_printf(detail,
+                  ". Correct the job wherever its time is wrong. If this host is right, run: baton schedule set ");
     shell_append_word(detail, acquire->schedule_id);
+    buffer_printf(detail, " --enforced");
     if (own->every_ms != 0) {
         buffer_printf(detail, " --every %s", DURATION_TEXT(own->every_ms));
         return;
@@ -498,7 +508,7 @@ void refusal_write_detail(const struct api_request *request, const struct outcom
     } else if (outcome->code == OUTCOME_NO_TIMETABLE && declaration_detail(outcome->notes.declaration) != NULL) {
         declaration_write_detail(outcome, detail);
     } else if (outcome->code == OUTCOME_TIMETABLE_OUTDATED && request->command.acquire.declaration != NULL) {
-        write_outdated(&request->command.acquire, &outcome->timetable->plan, detail);
+        write_outdated(&request->command.acquire, outcome->timetable, detail);
     } else if (has_run_unreported(outcome)) {
         buffer_printf(detail, "This occurrence has already run, and its result was not reported. No action is needed.");
     } else if (no_ttl_will_do(outcome)) {

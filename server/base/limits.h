@@ -198,6 +198,9 @@
  * each declarer's name, so that the timetable is not deleted while they use it. Past it: further declarers share one
  * entry that none of them can withdraw, so the timetable stays until that entry is stale. */
 #define LIMIT_UNLISTED         256u
+/* Timetables of one job whose hosts' requests are remembered, to detect that the hosts disagree. Past it: the one whose
+ * next firing is earliest is forgotten. */
+#define LIMIT_SIDES            6u
 /* Records of firings in a schedule's ledger. Past it: the oldest closed one is dropped. */
 #define LIMIT_FIRINGS          256u
 /* Records that a ledger may grow to once the replicated state has reached half of LIMIT_STATE_BYTES. A ledger that is

@@ -17,6 +17,47 @@ static const struct rule objection_rule = {.most = OBJECTION_QUORUM};
 
 /* ---- facts that the leader adds to a command ---- */
 
+static bool own_firing_is_empty(const void *record)
+{
+    const struct own_firing *own = record;
+    return own->instant_s == 0;
+}
+
+static bool own_firing_is_valid(const void *own)
+{
+    return !own_firing_is_empty(own);
+}
+
+static const struct field own_firing_fields[] = {
+    {"previous_s", .value = AT(own_firing, previous_s), .rule = &seconds_rule},
+    {"instant_s", .value = AT(own_firing, instant_s), .rule = &seconds_rule},
+    {"next_s", .value = AT(own_firing, next_s), .rule = &seconds_rule},
+};
+static const struct layout own_firing_layout = {&wire__own_firing__descriptor, sizeof(struct own_firing),
+                                                FIELDS(own_firing_fields), .is_empty = own_firing_is_empty,
+                                                .is_valid = own_firing_is_valid};
+
+static bool firing_gap_is_empty(const void *record)
+{
+    const struct firing_gap *gap = record;
+    return gap->hash == 0;
+}
+
+static bool firing_gap_is_valid(const void *gap)
+{
+    return !firing_gap_is_empty(gap);
+}
+
+static const struct field firing_gap_fields[] = {
+    {"hash", .value = AT(firing_gap, hash)},
+    {"earlier_s", .value = AT(firing_gap, earlier_s), .rule = &seconds_rule},
+    {"start_s", .value = AT(firing_gap, start_s), .rule = &seconds_rule},
+    {"end_s", .value = AT(firing_gap, end_s), .rule = &seconds_rule},
+};
+static const struct layout firing_gap_layout = {&wire__firing_gap__descriptor, sizeof(struct firing_gap),
+                                                FIELDS(firing_gap_fields), .is_empty = firing_gap_is_empty,
+                                                .is_valid = firing_gap_is_valid};
+
 static bool firing_facts_are_empty(const void *record)
 {
     const struct firing_facts *facts = record;
@@ -36,6 +77,8 @@ static const struct field firing_facts_fields[] = {
     {"next_s", .value = AT(firing_facts, next_s), .rule = &seconds_rule},
     {"local_s", .value = AT(firing_facts, local_s), .rule = &seconds_rule},
     {"stray_s", .value = AT(firing_facts, stray_s), .rule = &seconds_rule},
+    {"own", .value = AT(firing_facts, own), .layout = &own_firing_layout},
+    {"gap", .value = AT(firing_facts, gap), .layout = &firing_gap_layout},
 };
 static const struct layout firing_facts_layout = {&wire__firing_facts__descriptor, sizeof(struct firing_facts),
                                                   FIELDS(firing_facts_fields), .is_empty = firing_facts_are_empty,

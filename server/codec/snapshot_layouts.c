@@ -288,6 +288,22 @@ static const struct field declarer_image_fields[] = {
 static const struct layout declarer_image_layout = {&wire__declarer_image__descriptor, sizeof(struct declarer_image),
                                                     FIELDS(declarer_image_fields)};
 
+static const struct rule side_presence_rule = {.most = SIDE_RETURNED};
+
+static const struct field side_image_fields[] = {
+    {"definition", .value = AT(side_image, definition), .layout = &definition_layout},
+    {"holder", .value = AT(side_image, holder), .rule = &holder_rule},
+    {"first_s", .value = AT(side_image, first_s), .rule = &seconds_rule},
+    {"asked_s", .value = AT(side_image, asked_s), .rule = &seconds_rule},
+    {"next_s", .value = AT(side_image, next_s), .rule = &seconds_rule},
+    {"asked_wall_ms", .value = AT(side_image, asked_wall_ms)},
+    {"alternates_with", .value = AT(side_image, alternates_with)},
+    {"differs_from", .value = AT(side_image, differs_from)},
+    {"presence", .value = AT(side_image, presence), .rule = &side_presence_rule},
+};
+static const struct layout side_image_layout = {&wire__side_image__descriptor, sizeof(struct side_image),
+                                                FIELDS(side_image_fields)};
+
 static bool timetable_image_is_valid(const void *record)
 {
     const struct timetable_image *image = record;
@@ -319,6 +335,8 @@ static const struct field timetable_image_fields[] = {
     {"changed_firing_s", .value = AT(timetable_image, changed_firing_s)},
     {"has_had_agent", .value = AT(timetable_image, has_had_agent)},
     {"ttl_refused_holder", .value = AT(timetable_image, ttl_refused_holder), .rule = &holder_rule},
+    {"sides", .value = AT(timetable_image, sides), .is_pointer = true, .count = AT(timetable_image, n_sides),
+     .most_items = LIMIT_SIDES, .layout = &side_image_layout},
 };
 static const struct layout timetable_image_layout = {&wire__timetable_image__descriptor, sizeof(struct timetable_image),
                                                      FIELDS(timetable_image_fields),

@@ -42,6 +42,7 @@ baton_room(core
         ledger/lost_periods.c
         ledger/migration.c
         ledger/outdated.c
+        ledger/sides.c
         ledger/parents.c
         ledger/precedence.c
         ledger/reboot_history.c
@@ -78,6 +79,7 @@ baton_room(core
         pause_list.c
         restore.c
         status/acknowledgement.c
+        status/double_runs.c
         status/history.c
         status/job.c
         status/job_hosts.c

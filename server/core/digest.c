@@ -177,6 +177,19 @@ static void add_occurrence(struct buffer *bytes, const struct occurrence_image *
     add_number(bytes, occurrence->order);
 }
 
+static void add_side(struct buffer *bytes, const struct side_image *side)
+{
+    add_number(bytes, timetable_definition_hash(&side->definition));
+    add_slice(bytes, side->holder);
+    add_number(bytes, (uint64_t)side->first_s);
+    add_number(bytes, (uint64_t)side->asked_s);
+    add_number(bytes, (uint64_t)side->next_s);
+    add_number(bytes, (uint64_t)side->asked_wall_ms);
+    add_number(bytes, side->alternates_with);
+    add_number(bytes, side->differs_from);
+    add_number(bytes, side->presence);
+}
+
 static void add_timetable(struct buffer *bytes, const struct timetable_image *timetable)
 {
     add_slice(bytes, timetable->definition.cron);
@@ -202,6 +215,9 @@ static void add_timetable(struct buffer *bytes, const struct timetable_image *ti
         if (timetable->declarers[i].is_former) {
             add_number(bytes, true);
         }
+    }
+    for (size_t i = 0; i < timetable->n_sides; i++) {
+        add_side(bytes, &timetable->sides[i]);
     }
 }
 

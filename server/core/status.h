@@ -19,6 +19,7 @@
 #define STATUS_START_MS   30000  /* how long other hosts get to start a firing after a failed start */
 #define STATUS_RETRY_MS   90000  /* how long the next attempt may take to begin after the retry delay */
 #define STATUS_UNASKED_MS 900000 /* how much later than usual hosts without an agent may request a firing */
+#define STATUS_REPEAT_MS  60000  /* how much later than before a host may ask that causes double runs */
 #define STATUS_DETAILS    20u    /* the limit on one job's lists of recent firings, upcoming firings and hosts */
 #define STATUS_NAMED      3u     /* the most hosts that a note names */
 #define STATUS_RECENT     100u   /* the limit on the recent firings of all hosts of a rolling job together */
@@ -52,7 +53,8 @@ enum job_cause_kind {
     CAUSE_PARTICIPANT_DOWN, /* a participant's agent is down or, with `on_error: stop`, has stopped */
     CAUSE_LAST_PROBLEM,
     CAUSE_OVERDUE,
-    CAUSE_OUTDATED,     /* a host requests firings of an older timetable (ledger/outdated.h) */
+    CAUSE_SIDES,        /* hosts keep asking for the firings of different timetables (ledger/sides.h) */
+    CAUSE_RUNS_TWICE,   /* a host names its firings without regard to the timetable, and so runs the job again */
     CAUSE_CANNOT_START, /* no available agent can start the job; in the states new and ok, only a warning */
 };
 
@@ -126,7 +128,7 @@ struct job_cause {
     struct slice holder;  /* the host that the cause is about; absent: none */
     uint64_t expected_ms; /* OVERRUN: the estimate or the longest success. OVERDUE: expected_every_ms */
     enum overrun_basis basis;
-    size_t n_others; /* OVERDUE, OUTDATED: the number of such hosts besides `holder` */
+    size_t n_others; /* OVERDUE: the number of such hosts besides `holder` */
     /* The expiry, in Unix seconds, of a certificate of this node that was expired when the job's hosts stopped reaching
      * the service, and so may be the reason. 0: there is no such certificate. server/service sets this field. */
     int64_t certificate_expired_s;
@@ -142,6 +144,25 @@ struct job_cause {
     /* Only status_find_parent fills the following fields. */
     struct blocking_parent parent; /* it blocks the job's waiting firing, or else the trigger that the job needs */
     bool is_rerun_blocked;         /* a rerun would wait for a parent's firing that has not succeeded */
+};
+
+/* These causes lie in how the hosts are set up, so no run ends them. They never hide another cause. */
+static inline bool cause_is_double_runs(enum job_cause_kind kind)
+{
+    return kind == CAUSE_SIDES || kind == CAUSE_RUNS_TWICE;
+}
+
+struct side_view {
+    struct timetable_definition definition;
+    struct slice holder; /* a host that has asked for its latest firing */
+};
+
+struct double_runs {
+    enum job_cause_kind kind; /* CAUSE_SIDES, CAUSE_RUNS_TWICE or CAUSE_NONE */
+    int64_t since_wall_ms;
+    struct slice holder; /* RUNS_TWICE: the host of the latest extra run */
+    size_t n_sides;
+    struct side_view sides[LIMIT_SIDES];
 };
 
 /* A failed firing that has attempts left becomes a problem if its next attempt is late. This enum tells whether the
@@ -295,11 +316,12 @@ struct job_status {
     int64_t since_wall_ms; /* when the state began; 0: unknown */
     struct job_cause cause;
     struct job_history history;
-    int64_t success_wall_ms;  /* the time of the last success; 0: never */
-    bool is_unreported;       /* that success is only presumed, because a lock with release=no expired */
-    bool lacks_result;        /* the newest finished run was released without a result */
-    int64_t hostless_wall_ms; /* since when the job has met the condition for `no_host`; 0: it does not */
-    bool is_policy_overdue;   /* overdue by the policy's expected_every_ms, even if another cause is shown */
+    struct double_runs double_runs; /* set even if another cause is shown */
+    int64_t success_wall_ms;        /* the time of the last success; 0: never */
+    bool is_unreported;             /* that success is only presumed, because a lock with release=no expired */
+    bool lacks_result;              /* the newest finished run was released without a result */
+    int64_t hostless_wall_ms;       /* since when the job has met the condition for `no_host`; 0: it does not */
+    bool is_policy_overdue;         /* overdue by the policy's expected_every_ms, even if another cause is shown */
     bool has_timetable;
     struct timetable_definition definition;
     int64_t next_s; /* the next planned firing; 0: none */

@@ -338,9 +338,9 @@ static void advise_look_at_turns(struct advice *advice, const struct job_status 
     advice_set(advice, action_on_culprit(ADVISE_FIRINGS, job));
 }
 
-static bool host_is_outdated(const struct job_status *job)
+static bool hosts_disagree(const struct job_status *job)
 {
-    return job->cause.kind == CAUSE_OUTDATED;
+    return cause_is_double_runs(job->cause.kind);
 }
 
 static void advise_look_at_timetable(struct advice *advice, const struct job_status *job)
@@ -352,7 +352,7 @@ static void advise_look_at_timetable(struct advice *advice, const struct job_sta
 
 const struct rule job_host_rules[] = {
     /* No run ends this problem, only a change on the host. */
-    {"host is outdated", FAILING, host_is_outdated, advise_look_at_timetable},
+    {"hosts disagree", FAILING, hosts_disagree, advise_look_at_timetable},
 
     /* Missing hosts. The advice never continues a round past a missing host. */
     {"canary is missing", ANY_STATE, canary_is_missing, advise_start_of_canary},
@@ -388,7 +388,7 @@ const struct retry_facts *job_find_blocking_host(const struct job_status *job)
 
 const struct retry_facts *job_find_runner(const struct job_status *job)
 {
-    if (job->state == JOB_PAUSED || job->state == JOB_STUCK || host_is_outdated(job)) {
+    if (job->state == JOB_PAUSED || job->state == JOB_STUCK || hosts_disagree(job)) {
         return NULL;
     }
     if (host_is_missing(job)) {

@@ -317,6 +317,21 @@ static void show_ttl(const struct acquisition *acquisition, struct outcome *outc
     outcome->margin_ms = acquisition->policy->margin_ms;
 }
 
+/* Shows the timetable in force. Its `last_firing` is the newest one that has run, if the ledger has any. */
+static void show_other_timetable(const struct acquisition *acquisition, struct outcome *outcome)
+{
+    struct timetable_view *view = &acquisition->table->outcome_timetable;
+    struct schedule_draft *draft = acquisition->draft;
+    timetable_view_of(acquisition->table, draft, view);
+    outcome->timetable = view;
+    for (size_t i = 0; ledger_reach(draft, i); i++) {
+        if (firing_is_planned(&draft->firings[i]) && draft->firings[i].attempts > 0) {
+            view->last_firing = firing_view_of(draft, &draft->firings[i]);
+            return;
+        }
+    }
+}
+
 void acquire_show(struct acquisition *acquisition, struct outcome *outcome)
 {
     struct lock_table *table = acquisition->table;
@@ -357,8 +372,7 @@ void acquire_show(struct acquisition *acquisition, struct outcome *outcome)
         outcome->remaining_ms = acquisition->remaining_ms;
         break;
     case OUTCOME_TIMETABLE_OUTDATED:
-        timetable_view_of(table, draft, &table->outcome_timetable);
-        outcome->timetable = &table->outcome_timetable;
+        show_other_timetable(acquisition, outcome);
         break;
     case OUTCOME_GROUP_FULL:
         outcome_set_group_holders(outcome, table, acquisition->group);
@@ -384,7 +398,8 @@ struct put_timetable_command acquire_as_put(const struct acquire_command *comman
                                           .quota_prefixes = command->quota_prefixes,
                                           .max_schedules = command->max_schedules,
                                           .has_constraints = command->has_constraints,
-                                          .constraints = command->constraints};
+                                          .constraints = command->constraints,
+                                          .acquire = command};
 }
 
 bool acquire_declares_as_admin(const struct acquire_command *command)

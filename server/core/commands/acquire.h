@@ -28,8 +28,8 @@ struct acquisition {
     /* If set, the acquire is decided as if the command's constraints had been stored. The draft must not be stored
      * then. */
     bool is_preview;
-    /* The request's declaration has shown its host to be outdated (ledger/outdated.h). A preview finds that out
-     * itself. */
+    /* The host may not run a firing that only its own declaration has (`is_outdated` in struct declared). A preview
+     * finds that out itself. */
     bool is_outdated;
 
     /* The decision. DONE is a new grant, unless `repeated` is set. */

@@ -375,18 +375,11 @@ static int64_t find_stray_s(const struct acquisition *acquisition)
     return stray_s != 0 && is_from_outdated_host(acquisition) ? stray_s : 0;
 }
 
-/* Returns the record of the firing at `planned_s` if it has been granted, and otherwise NULL. */
-static const struct firing_image *find_granted(struct schedule_draft *draft, int64_t planned_s)
-{
-    size_t position = ledger_find_instant(draft, planned_s);
-    return position != LEDGER_NONE && firing_is_granted(&draft->firings[position]) ? &draft->firings[position] : NULL;
-}
-
 /* Checks the firing that an outdated host leaves to the service to name. A firing that was granted before the change
  * keeps its further attempts until its window ends. */
 static bool acquire_refuses_named_stray(struct acquisition *acquisition, int64_t stray_s)
 {
-    const struct firing_image *granted = find_granted(acquisition->draft, stray_s);
+    const struct firing_image *granted = ledger_find_granted(acquisition->draft, stray_s);
     if (granted == NULL || acquisition->table->numbers.wall_ms >= granted->window_end_ms) {
         return refuse(acquisition, OUTCOME_TIMETABLE_OUTDATED);
     }
@@ -399,10 +392,11 @@ static bool acquire_refuses_stray(struct acquisition *acquisition)
 {
     const struct firing_facts *facts = &acquisition->command->facts;
     if (facts->hash != 0 && !firing_facts_hold(&acquisition->draft->image, facts)) {
-        return refuse_if(is_from_outdated_host(acquisition), acquisition, OUTCOME_NOT_READY);
+        bool was_overtaken = facts->stray_s != 0 && acquisition->table->numbers.rules_version >= RULES_VERSION_SIDES;
+        return refuse_if(was_overtaken || is_from_outdated_host(acquisition), acquisition, OUTCOME_NOT_READY);
     }
     int64_t stray_s = find_stray_s(acquisition);
-    return refuse_if(stray_s != 0 && find_granted(acquisition->draft, stray_s) == NULL, acquisition,
+    return refuse_if(stray_s != 0 && ledger_find_granted(acquisition->draft, stray_s) == NULL, acquisition,
                      OUTCOME_TIMETABLE_OUTDATED);
 }
 

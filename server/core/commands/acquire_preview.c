@@ -6,6 +6,7 @@
 #include "core/ledger/declare.h"
 #include "core/model/feature_version.h"
 #include "core/store/downtime.h"
+#include "core/store/draft.h"
 #include "core/store/index.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"
@@ -48,6 +49,13 @@ void lock_table_probe(struct lock_table *table, const struct acquire_command *co
         probe->rank = probe->round != 0 ? acquire_rank(&acquisition) : 0;
         probe->needs_entry = needs_entry(&acquisition);
     }
+}
+
+bool lock_table_acquire_declares(struct lock_table *table, const struct acquire_command *command, int64_t wall_ms)
+{
+    const struct put_timetable_command put = acquire_as_put(command);
+    (void)table_open_draft(table, command->schedule_id);
+    return timetable_judge(table, &put, wall_ms).status == DECLARATION_DECLARED;
 }
 
 struct queue_names lock_table_queue_of(struct lock_table *table, const struct acquire_command *command)

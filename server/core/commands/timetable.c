@@ -124,14 +124,8 @@ bool lock_table_put_is_unchanged(struct lock_table *table, const struct put_time
         !statement_judge(table, command, STATED_BY_PUT).has_no_effect) {
         return false;
     }
-    answer_put(table, timetable_judge(table, command->holder, &command->declaration, wall_ms), outcome);
+    answer_put(table, timetable_judge(table, command, wall_ms), outcome);
     return outcome->code == OUTCOME_DONE;
-}
-
-bool lock_table_acquire_declares(struct lock_table *table, const struct acquire_command *command, int64_t wall_ms)
-{
-    (void)table_open_draft(table, command->schedule_id);
-    return timetable_judge(table, command->holder, command->declaration, wall_ms).status == DECLARATION_DECLARED;
 }
 
 /* Opens the draft from a copy of the packed schedule, so that the outcome can still show the timetable after the table

@@ -7,6 +7,7 @@
 #include "core/ledger/migration.h"
 #include "core/ledger/outdated.h"
 #include "core/ledger/settle.h"
+#include "core/ledger/sides.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
@@ -156,13 +157,18 @@ enum declaration_status timetable_compare(const struct lock_table *table, struct
     return keeps ? DECLARATION_DIFFERS : DECLARATION_DECLARED;
 }
 
-struct declared timetable_judge(struct lock_table *table, struct slice holder, const struct declaration *declaration,
-                                int64_t wall_ms)
+struct declared timetable_judge(struct lock_table *table, const struct put_timetable_command *command, int64_t wall_ms)
 {
-    if (host_is_outdated(table, holder, declaration, wall_ms)) {
-        return (struct declared){.status = DECLARATION_DIFFERS, .is_outdated = true};
+    enum side_verdict verdict = sides_judge(table, command, wall_ms);
+    if (verdict == SIDE_REFUSED || host_is_outdated(table, command->holder, &command->declaration, wall_ms)) {
+        bool is_enforced = table->draft.image.timetable.definition.is_enforced;
+        return (struct declared){.status = is_enforced ? DECLARATION_ENFORCED : DECLARATION_DIFFERS,
+                                 .is_outdated = true};
     }
-    return (struct declared){.status = timetable_compare(table, holder, declaration)};
+    if (verdict == SIDE_WINS) {
+        return (struct declared){.status = DECLARATION_DECLARED};
+    }
+    return (struct declared){.status = timetable_compare(table, command->holder, &command->declaration)};
 }
 
 bool timetable_would_change(struct lock_table *table, const struct put_timetable_command *command, int64_t wall_ms)
@@ -170,10 +176,10 @@ bool timetable_would_change(struct lock_table *table, const struct put_timetable
     if (timetable_field_out_of_range(&command->declaration.definition) != NULL) {
         return false;
     }
-    const struct declared judged = timetable_judge(table, command->holder, &command->declaration, wall_ms);
+    const struct declared judged = timetable_judge(table, command, wall_ms);
     const struct declarer_image declarer = declarer_of_command(table, command, judged, wall_ms);
     return judged.status == DECLARATION_DECLARED || declarers_would_record(table, &declarer) ||
-           migration_is_due(table, &declarer);
+           migration_is_due(table, &declarer) || sides_would_record(table, command, wall_ms);
 }
 
 /* Drops the open planned firings that no host has requested and that came due less than FIRING_CHANGE_MS ago. The
@@ -305,7 +311,7 @@ struct declared timetable_judge_command(struct lock_table *table, const struct t
     if (handle == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
         return (struct declared){.status = DECLARATION_CAPACITY, .field = "max_schedules", .is_rejected = true};
     }
-    return timetable_judge(table, command->holder, &command->declaration, table->numbers.wall_ms);
+    return timetable_judge(table, command, table->numbers.wall_ms);
 }
 
 struct declared timetable_declare(struct lock_table *table, bool no_growth, const struct put_timetable_command *command)
@@ -327,8 +333,17 @@ struct declared timetable_declare(struct lock_table *table, bool no_growth, cons
     if (is_first_agent) {
         migration_begin(&table->draft);
     }
+    const struct declarer_image *listed = declarers_find(&image->timetable, command->holder);
+    uint64_t listed_hash = listed != NULL ? listed->hash : declarer.hash;
     enum recorded recorded = declarers_record(table, handle, no_growth, &declarer, status == DECLARATION_DECLARED);
+    if (recorded == RECORDED_DEFINITION && listed_hash != declarer.hash) {
+        sides_note_departure(&table->draft, listed_hash, &command->declaration.definition);
+    }
+    bool is_first_request = sides_record(table, handle, no_growth, command);
     if (status != DECLARATION_DECLARED && recorded == RECORDED_NOTHING && !is_first_agent) {
+        if (is_first_request) {
+            table_keep(table, handle, &table->draft);
+        }
         return judged;
     }
     if (recorded == RECORDED_DEFINITION || (status == DECLARATION_DECLARED && declarer.hash != hash_before)) {
@@ -347,7 +362,7 @@ void timetable_delete(struct lock_table *table)
     drop_unasked(table);
     draft->image.has_timetable = false;
     draft->image.rolling.participation = PARTICIPATION_NONE;
-    draft->image.timetable = (struct timetable_image){.declarers = draft->declarers};
+    draft->image.timetable = (struct timetable_image){.declarers = draft->declarers, .sides = draft->sides};
     for (size_t i = draft->image.n_firings; i-- > 0;) {
         if (firing_is_waiting(&draft->firings[i])) {
             firing_close(table, i);

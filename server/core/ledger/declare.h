@@ -2,8 +2,9 @@
  *
  * A declaration comes either with a PUT_TIMETABLE or with an acquire. An acquire's declaration is applied before the
  * acquire is decided. A declaration normally replaces the stored timetable. It does not if it asks to keep an existing
- * timetable, if its host is outdated (outdated.h), or if the timetable is enforced and the client is not an admin. The
- * client is then still recorded as a declarer, so that the conflict is visible. If a declaration both replaces the
+ * timetable, or if the timetable is enforced and the client is not an admin. For an acquire that declares other times,
+ * sides.h has further rules, as has outdated.h under feature version 11. If the stored timetable stays, the
+ * client is still recorded as a declarer, so that the conflict is visible. If a declaration both replaces the
  * timetable and causes a conflict, EVENT_TIMETABLE is sent before EVENT_MISMATCH.
  *
  * `timetable_judge` makes the decision. It has special rules for a stored definition that no declarer uses any more,
@@ -20,7 +21,7 @@ struct declared {
     const char *field;              /* the invalid field for INVALID, or the quota that was reached for CAPACITY */
     bool has_changed;
     bool is_rejected; /* the command was refused before it was compared with the stored timetable */
-    bool is_outdated; /* the status is DIFFERS because the host is outdated */
+    bool is_outdated; /* the host is refused a firing that only its own timetable has */
 };
 /* Applies the command's declaration: opens the schedule in the table's draft, and stores the draft if anything changes.
  * The caller must have checked the lengths of the schedule id and the holder. */
@@ -37,12 +38,12 @@ bool timetable_lacks_policy(const struct lock_table *table, const struct put_tim
 
 /* Compares a valid declaration with the timetable in the draft, and returns the status that it would get. Changes
  * nothing, and does not check whether the table has room. */
-struct declared timetable_judge(struct lock_table *table, struct slice holder, const struct declaration *declaration,
-                                int64_t wall_ms);
-/* The part of `timetable_judge` that does not depend on the time: it takes no host for outdated. */
+struct declared timetable_judge(struct lock_table *table, const struct put_timetable_command *command, int64_t wall_ms);
+/* The part of `timetable_judge` that depends neither on the time nor on the requested firing. */
 enum declaration_status timetable_compare(const struct lock_table *table, struct slice holder,
                                           const struct declaration *declaration);
-/* Whether the declaration would change the timetable in the draft, or its declarers. Does not check for room. */
+/* Whether the declaration would change the timetable in the draft, its declarers or its sides. Does not check
+ * for room. */
 bool timetable_would_change(struct lock_table *table, const struct put_timetable_command *command, int64_t wall_ms);
 
 /* Whether the declaration would change the `job_info` (description, estimate and so on) of the timetable in the

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/ledger/sides.h"
 #include "core/model/feature_version.h"
 #include "core/store/draft.h"
 #include "core/store/fleet.h"
@@ -175,7 +176,7 @@ static bool unlisted_remove(struct schedule_draft *draft, struct slice name)
 /* Whether the declarer was last seen at least a day before `wall_ms`, or a day after it because the clock went back. */
 static bool was_seen_long_ago(const struct declarer_image *declarer, int64_t wall_ms)
 {
-    return llabs(wall_ms - declarer->seen_wall_ms) >= DAY_MS;
+    return llabs(wall_ms - declarer->seen_wall_ms) >= DECLARER_SEEN_MS;
 }
 
 /* Chooses the entry of a full list that `declarer` may replace, normally the least recently seen entry. From feature
@@ -351,6 +352,7 @@ bool declarers_withdraw(struct lock_table *table, struct slice holder)
     const struct timetable_definition *in_force = &draft->image.timetable.definition;
     uint64_t hash = timetable_definition_hash(in_force);
     bool may_orphan = !in_force->is_enforced && timetable_hashes_agree(own->hash, hash);
+    uint64_t own_hash = own->hash;
     remove_declarer(draft, (size_t)(own - draft->declarers));
     if (may_orphan && is_outlived(table, hash)) {
         for (size_t i = draft->image.timetable.n_declarers; i-- > 0;) {
@@ -359,6 +361,7 @@ bool declarers_withdraw(struct lock_table *table, struct slice holder)
             }
         }
     }
+    sides_note_departure(draft, own_hash, NULL);
     return true;
 }
 
@@ -438,19 +441,6 @@ bool declarers_have_agreeing_agent(const struct lock_table *table)
         }
     }
     return false;
-}
-
-size_t timetable_outdated_hosts(const struct lock_table *table, const struct schedule_image *image,
-                                const struct declarer_image *hosts[LIMIT_DECLARERS])
-{
-    size_t n = 0;
-    for (size_t i = 0; i < image->timetable.n_declarers; i++) {
-        const struct declarer_image *declarer = &image->timetable.declarers[i];
-        if (declarer->is_outdated && is_active(table, image, declarer)) {
-            hosts[n++] = declarer;
-        }
-    }
-    return n;
 }
 
 bool declarers_want_other_constraints(const struct lock_table *table, struct slice holder, uint32_t hash)

@@ -29,7 +29,7 @@ bool declarer_is_stale(const struct timetable_image *timetable, const struct dec
 enum recorded { RECORDED_NOTHING, RECORDED_SEEN, RECORDED_DEFINITION };
 /* Adds or updates the declarer's entry in the draft. If the list is full, the declarer may replace an old entry or
  * become unlisted. `is_author` means that its declaration has just replaced the definition; from feature version 5 on,
- * an author gets an entry even in a full list. So does a declarer with `is_outdated`, which status must name. Records
+ * an author gets an entry even in a full list. So does a declarer with `is_outdated`, as a conflict to show. Records
  * nothing if the table has no room. */
 enum recorded declarers_record(struct lock_table *table, const struct table_handle *handle, bool no_growth,
                                const struct declarer_image *declarer, bool is_author);
@@ -60,9 +60,6 @@ bool declarers_want_other_constraints(const struct lock_table *table, struct sli
 void declarers_view(const struct lock_table *table, const struct schedule_image *image, struct timetable_view *view);
 size_t timetable_conflicts(const struct lock_table *table, const struct schedule_image *image,
                            struct slice names[LIMIT_DECLARERS]);
-/* Fills `hosts` with the active declarers that have `is_outdated`, and returns their number. */
-size_t timetable_outdated_hosts(const struct lock_table *table, const struct schedule_image *image,
-                                const struct declarer_image *hosts[LIMIT_DECLARERS]);
 
 /* Whether only agents declare the schedule, so that the job can run only while an agent is available. Two kinds of
  * declarer are ignored: stale ones that are not agents, and the admin who has enforced the timetable. */

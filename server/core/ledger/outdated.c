@@ -1,4 +1,5 @@
-/* Decides whether a host is outdated (see outdated.h). */
+/* Decides whether a host is outdated (see outdated.h). This file serves only feature version 11, whose log entries
+ * must be applied as they were. From version 12 on, sides.c decides instead. */
 #include "core/ledger/outdated.h"
 
 #include "core/ledger/declarers.h"
@@ -13,7 +14,7 @@
 /* Whether the record is a planned firing of the timetable in force. The ledger also has those of earlier timetables. */
 static bool is_own_firing(const struct timetable_image *timetable, const struct firing_image *record)
 {
-    if (record->trigger != 0 || record->is_unplanned || record->is_ahead) {
+    if (!firing_is_planned(record)) {
         return false;
     }
     return record->planned_s * 1000 > timetable->changed_wall_ms || record->planned_s == timetable->changed_firing_s ||
@@ -72,7 +73,7 @@ static enum novelty novelty_of(const struct lock_table *table, struct slice hold
     const struct schedule_image *image = &table->draft.image;
     const struct timetable_image *timetable = &image->timetable;
     uint32_t rules = table->numbers.rules_version;
-    if (rules < RULES_VERSION_OUTDATED_HOSTS || !image->has_timetable || timetable->definition.is_enforced ||
+    if (rules != RULES_VERSION_OUTDATED_HOSTS || !image->has_timetable || timetable->definition.is_enforced ||
         schedule_has_job(image) || holder.len == 0 || declaration->is_admin) {
         return NOVELTY_EXEMPT;
     }

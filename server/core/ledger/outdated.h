@@ -1,5 +1,5 @@
-/* outdated: keeps a job from running at both its old and its new time while its hosts disagree. Private to core. Since
- * feature version 11.
+/* outdated: keeps a job from running at both its old and its new time while its hosts disagree. Private to core. Only
+ * under feature version 11.
  *
  * Scripts declare their timetable with every acquire, so the newest declaration need not be the newest change. A host
  * that only repeats other times than those in force is *outdated*, provided that the timetable in force is *served*,

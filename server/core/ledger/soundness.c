@@ -37,6 +37,24 @@ static bool declarers_are_sound(const struct timetable_image *timetable)
     return true;
 }
 
+static bool sides_are_sound(const struct timetable_image *timetable, const struct table_image *numbers)
+{
+    if (timetable->n_sides > (numbers->rules_version >= RULES_VERSION_SIDES ? LIMIT_SIDES : 0)) {
+        return false;
+    }
+    for (size_t i = 0; i < timetable->n_sides; i++) {
+        const struct side_image *side = &timetable->sides[i];
+        uint32_t others = (SIDE_BIT(timetable->n_sides) - 1) & ~SIDE_BIT(i);
+        if (timetable_field_out_of_range(&side->definition) != NULL || !is_within(side->holder, LIMIT_NAME_BYTES) ||
+            side->first_s <= 0 || side->first_s > side->asked_s || side->asked_s >= side->next_s ||
+            side->next_s > FIRING_NEVER_S || !table_wall_is_sound(side->asked_wall_ms) ||
+            ((side->alternates_with | side->differs_from) & ~others) != 0 || side->presence > SIDE_RETURNED) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool change_is_sound(const struct timetable_image *timetable, const struct table_image *numbers)
 {
     bool may_have_wall = timetable->has_changed || numbers->rules_version >= RULES_VERSION_KEPT_RANGES;
@@ -123,8 +141,9 @@ static bool timetable_is_sound(const struct timetable_image *timetable, const st
            timetable->next_s <= FIRING_NEVER_S && is_instant(timetable->last_closed_s) &&
            is_instant(timetable->idle_since_s) && change_is_sound(timetable, numbers) &&
            unplanned_is_sound(timetable) && declarers_are_sound(timetable) && presence_is_sound(timetable, numbers) &&
-           outdated_hosts_are_sound(timetable, numbers) && note_is_sound(&timetable->note, numbers) &&
-           cause_is_sound(&timetable->note, numbers) && refused_holder_is_sound(timetable->ttl_refused_holder, numbers);
+           outdated_hosts_are_sound(timetable, numbers) && sides_are_sound(timetable, numbers) &&
+           note_is_sound(&timetable->note, numbers) && cause_is_sound(&timetable->note, numbers) &&
+           refused_holder_is_sound(timetable->ttl_refused_holder, numbers);
 }
 
 /* ---- records ---- */

@@ -128,7 +128,7 @@ struct acquire_command {
      *   NO_TIMETABLE     the schedule has none
      *   NOT_READY        the facts were not computed from the timetable in force
      *   OUTSIDE_WINDOW   the window has ended, or the timetable has changed since the instant (ledger_change_voids)
-     *   TIMETABLE_OUTDATED  the host is outdated, and means a firing that the timetable lacks (ledger/outdated.h)
+     *   TIMETABLE_OUTDATED  the host means a firing that only its own timetable has (ledger/sides.h)
      *
      * Where the result would be one of the last two, OCCURRENCE_DONE or ATTEMPTS_EXHAUSTED, the table tries the oldest
      * open, unclaimed trigger whose window has not ended, if there is one.
@@ -342,12 +342,14 @@ struct put_timetable_command {
     struct slice schedule_id;
     struct slice holder; /* the declarer; absent: anonymous */
     struct declaration declaration;
-    struct firing_facts facts; /* only `declared_hash` and `declared_next_s` are set */
+    struct firing_facts facts; /* in a PUT, only `declared_hash` and `declared_next_s` are set */
     bool needs_policy;         /* this field and the next two are as in `struct acquire_command` */
     struct slice quota_prefixes;
     uint64_t max_schedules;
     bool has_constraints; /* as in `struct acquire_command`; since feature version 5 */
     struct constraints constraints;
+    /* Apply handles an acquire's declaration as a command of this kind, and sets this to the acquire. NULL in a PUT. */
+    const struct acquire_command *acquire;
 };
 
 /* Deletes a timetable, or withdraws one host's declaration of it. NOT_FOUND if the schedule has no timetable. */

@@ -42,6 +42,9 @@ static uint32_t version_needed_by_declaration(const struct declaration *declarat
 
 static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
 {
+    if (acquire->facts.own.instant_s != 0 || acquire->facts.gap.hash != 0) {
+        return RULES_VERSION_SIDES;
+    }
     if (acquire->facts.stray_s != 0) {
         return RULES_VERSION_OUTDATED_HOSTS;
     }

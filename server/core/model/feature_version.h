@@ -195,6 +195,9 @@
 #define RULES_VERSION_FIRST_STAGES       11u
 /* The version of release 1.2.0. Each behaviour that the release adds has a name of its own below, with this value. */
 #define RULES_VERSION_RELEASE_1_2        12u
+/* Of hosts that declare different times, the one that is due first runs the job (ledger/sides.h). This replaces the
+ * outdated hosts of version 11. */
+#define RULES_VERSION_SIDES              12u
 /* An acquire or a renewal whose TTL is too short only for the policy gets the minimum TTL instead of a refusal. */
 #define RULES_VERSION_LENGTHENED_TTLS    12u
 /* A firing's record notes that a host was refused for its TTL, and the timetable stores that host's name. */

@@ -12,17 +12,36 @@
 
 /* ---- timetables ---- */
 
-void pack_timetable(struct packing *out, struct schedule_draft *draft)
+static void pack_definition(struct packing *out, struct timetable_definition *definition, int64_t next_s)
 {
-    struct timetable_image *timetable = &draft->image.timetable;
-    struct timetable_definition *definition = &timetable->definition;
     put_slice(out, &definition->cron);
     put_number(out, definition->every_ms);
     put_slice(out, &definition->timezone);
     put_number(out, definition->window_ms);
     put_number(out, definition->retry_delay_ms);
     put_number(out, (uint64_t)definition->max_attempts << 1 | (definition->is_enforced ? 1u : 0u));
-    put_signed(out, timetable->next_s);
+    put_signed(out, next_s);
+}
+
+static void pack_sides(struct packing *out, struct schedule_draft *draft)
+{
+    put_number(out, draft->image.timetable.n_sides);
+    for (struct side_image *side = draft->sides; side < draft->sides + draft->image.timetable.n_sides; side++) {
+        pack_definition(out, &side->definition, side->next_s);
+        put_slice(out, &side->holder);
+        put_signed(out, side->first_s);
+        put_signed(out, side->asked_s);
+        put_signed(out, side->asked_wall_ms);
+        put_number(out, side->alternates_with);
+        put_number(out, side->differs_from);
+        put_number(out, side->presence);
+    }
+}
+
+void pack_timetable(struct packing *out, struct schedule_draft *draft)
+{
+    struct timetable_image *timetable = &draft->image.timetable;
+    pack_definition(out, &timetable->definition, timetable->next_s);
     put_number(out, (uint64_t)timetable->n_declarers << 1 | (timetable->has_changed ? 1u : 0u));
     put_number(out, timetable->changed_ms);
     put_signed(out, timetable->changed_wall_ms);
@@ -59,6 +78,7 @@ void pack_timetable(struct packing *out, struct schedule_draft *draft)
                             (declarer->is_outdated ? 4u : 0u) | (declarer->has_deferred ? 8u : 0u) |
                             (declarer->is_former ? 16u : 0u) | (uint64_t)declarer->constraints_hash << 5);
     }
+    pack_sides(out, draft);
 }
 
 void unpack_definition(struct packed *in, struct timetable_definition *definition, int64_t *next_s)
@@ -72,6 +92,23 @@ void unpack_definition(struct packed *in, struct timetable_definition *definitio
     definition->max_attempts = (uint32_t)(attempts >> 1);
     definition->is_enforced = (attempts & 1) != 0;
     *next_s = take_signed(in);
+}
+
+static void unpack_sides(struct packed *in, struct schedule_draft *draft)
+{
+    uint64_t n_sides = take_number(in);
+    CHECK(n_sides <= LIMIT_SIDES);
+    draft->image.timetable.n_sides = (size_t)n_sides;
+    for (struct side_image *side = draft->sides; side < draft->sides + n_sides; side++) {
+        unpack_definition(in, &side->definition, &side->next_s);
+        side->holder = take_slice(in);
+        side->first_s = take_signed(in);
+        side->asked_s = take_signed(in);
+        side->asked_wall_ms = take_signed(in);
+        side->alternates_with = (uint32_t)take_number(in);
+        side->differs_from = (uint32_t)take_number(in);
+        side->presence = (enum side_presence)take_number(in);
+    }
 }
 
 void unpack_timetable(struct packed *in, struct schedule_draft *draft)
@@ -119,6 +156,7 @@ void unpack_timetable(struct packed *in, struct schedule_draft *draft)
         draft->declarers[i].is_former = (flags & 16) != 0;
         draft->declarers[i].constraints_hash = (uint32_t)(flags >> 5);
     }
+    unpack_sides(in, draft);
 }
 
 /* ---- constraints, halt and turn pause ---- */

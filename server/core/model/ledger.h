@@ -41,6 +41,12 @@ static inline bool firing_is_granted(const struct firing_image *record)
     return record->attempts > 0 || record->is_claimed;
 }
 
+/* Whether the record stands for firings that a timetable has planned, and that were not granted far too early. */
+static inline bool firing_is_planned(const struct firing_image *record)
+{
+    return record->trigger == 0 && !record->is_unplanned && !record->is_ahead;
+}
+
 static inline bool firing_is_problem(const struct firing_image *record)
 {
     return (record->state == FIRING_MISSED || record->state == FIRING_FAILED) && !record->is_ahead &&
@@ -79,6 +85,8 @@ bool ledger_change_voids(const struct timetable_image *timetable, int64_t planne
 size_t ledger_find_instant(struct schedule_draft *draft, int64_t planned_s); /* ignores ranges and triggers */
 size_t ledger_find_range(struct schedule_draft *draft, int64_t planned_s);   /* a range that covers the instant */
 size_t ledger_find_planned(struct schedule_draft *draft, int64_t planned_s); /* its own record, or else its range */
+/* Returns the record of the firing at `planned_s` if it has been granted, and otherwise NULL. */
+const struct firing_image *ledger_find_granted(struct schedule_draft *draft, int64_t planned_s);
 /* Finds the record of an occurrence, which may be an instant or a trigger's name. Ignores ranges. */
 size_t ledger_find(struct schedule_draft *draft, const struct occurrence_key *key);
 size_t ledger_insert(struct schedule_draft *draft, const struct firing_image *record);

@@ -15,7 +15,7 @@ void schedule_draft_init(struct schedule_draft *draft, struct slice id)
                                            .occurrences = draft->occurrences,
                                            .next_order = 1,
                                            .firings = draft->firings,
-                                           .timetable.declarers = draft->declarers};
+                                           .timetable = {.declarers = draft->declarers, .sides = draft->sides}};
     draft->cold = (struct cold_firings){0};
     draft->ledger_before = (struct ledger_size){0};
 }
@@ -34,13 +34,17 @@ void schedule_draft_copy(struct schedule_draft *draft, const struct schedule_ima
     draft_copy_array(draft->runs, image->runs, image->n_runs * sizeof draft->runs[0]);
     draft_copy_array(draft->occurrences, image->occurrences, image->n_occurrences * sizeof draft->occurrences[0]);
     size_t n_declarers = image->has_timetable ? image->timetable.n_declarers : 0;
-    CHECK(n_declarers <= LIMIT_DECLARERS && image->n_firings <= FIRINGS_MAX);
+    size_t n_sides = image->has_timetable ? image->timetable.n_sides : 0;
+    CHECK(n_declarers <= LIMIT_DECLARERS && n_sides <= LIMIT_SIDES && image->n_firings <= FIRINGS_MAX);
     draft_copy_array(draft->declarers, image->timetable.declarers, n_declarers * sizeof draft->declarers[0]);
+    draft_copy_array(draft->sides, image->timetable.sides, n_sides * sizeof draft->sides[0]);
     draft_copy_array(draft->firings, image->firings, image->n_firings * sizeof draft->firings[0]);
     draft->cold = (struct cold_firings){0};
     draft->image = *image;
     draft->image.timetable.declarers = draft->declarers;
     draft->image.timetable.n_declarers = n_declarers;
+    draft->image.timetable.sides = draft->sides;
+    draft->image.timetable.n_sides = n_sides;
     draft->image.firings = draft->firings;
     draft->image.grants = draft->grants;
     draft->image.runs = draft->runs;
@@ -343,6 +347,10 @@ static size_t count_timetable_bytes(const struct timetable_image *timetable)
                    timetable->ttl_refused_holder.len;
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         bytes += COUNTED_DECLARER_BYTES + timetable->declarers[i].name.len;
+    }
+    for (size_t i = 0; i < timetable->n_sides; i++) {
+        const struct side_image *side = &timetable->sides[i];
+        bytes += COUNTED_SIDE_BYTES + side->definition.cron.len + side->definition.timezone.len + side->holder.len;
     }
     return bytes;
 }

@@ -85,6 +85,7 @@ struct schedule_draft {
     struct occurrence_image occurrences[DRAFT_OCCURRENCES];
     uint8_t keys[DRAFT_RUNS][DRAFT_KEY_BYTES]; /* the runs' generated idempotency keys, expanded to hexadecimal */
     struct declarer_image declarers[LIMIT_DECLARERS];
+    struct side_image sides[LIMIT_SIDES];
     uint8_t unlisted[DRAFT_UNLISTED_BYTES]; /* the storage of `image.timetable.unlisted` after a change */
     struct firing_image firings[DRAFT_FIRINGS];
 };
@@ -221,6 +222,7 @@ struct schedule_due schedule_image_due(const struct schedule_image *image);
 #define COUNTED_OCCURRENCE_BYTES  48u
 #define COUNTED_TIMETABLE_BYTES   512u /* includes `unplanned_occurrence` and `unplanned_holder`, of any length */
 #define COUNTED_DECLARER_BYTES    24u
+#define COUNTED_SIDE_BYTES        64u
 #define COUNTED_CONSTRAINTS_BYTES 1024u /* includes their index entries */
 #define COUNTED_FIRING_BYTES      48u
 uint32_t schedule_image_count_bytes(const struct schedule_image *image);

@@ -323,8 +323,8 @@ struct schedule *schedule_pack(struct schedule_draft *draft, uint32_t epoch, str
 {
     struct schedule_image *image = &draft->image;
     uint32_t counted_bytes = draft_count_bytes(draft); /* includes all strings except UNCOUNTED_TEXT_BYTES */
-    size_t items =
-        7 + image->n_grants + image->n_runs + image->n_occurrences + image->n_firings + image->timetable.n_declarers;
+    size_t items = 7 + image->n_grants + image->n_runs + image->n_occurrences + image->n_firings +
+                   image->timetable.n_declarers + image->timetable.n_sides;
     size_t room = counted_bytes + draft->cold.bytes.len + items * PACKED_ITEM_BYTES + UNCOUNTED_TEXT_BYTES;
     buffer_clear(scratch);
     uint8_t *begin = buffer_extend(scratch, room);

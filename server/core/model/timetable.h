@@ -109,6 +109,23 @@ enum declaration_status {
 };
 const char *declaration_status_name(enum declaration_status status); /* "unchanged", …; "" for NONE */
 
+/* The firing that an acquire means by the timetable that it declares, and that timetable's firings around it. All zero:
+ * it means none. */
+struct own_firing {
+    int64_t previous_s; /* 0: none */
+    int64_t instant_s;
+    int64_t next_s; /* FIRING_NEVER_S: none */
+};
+
+/* The gap between two firings of the timetable in force, into which an acquire's own firing falls. All zero: the
+ * timetable in force has that firing too, or the acquire has none. */
+struct firing_gap {
+    uint64_t hash;     /* timetable_instants_hash of the timetable in force, before the declaration is applied */
+    int64_t earlier_s; /* the firing before `start_s`; 0: none */
+    int64_t start_s;   /* 0: none */
+    int64_t end_s;     /* FIRING_NEVER_S: none */
+};
+
 /* The results of evaluating a timetable. The leader writes them into a command when it puts the command into a log
  * entry, and overwrites whatever the command contained. All zero: unknown. */
 struct firing_facts {
@@ -134,6 +151,9 @@ struct firing_facts {
     /* The firing that the acquire means by its own declaration, if the timetable in force does not plan that instant;
      * otherwise 0. Since feature version 11. */
     int64_t stray_s;
+    /* Since feature version 12 (ledger/sides.h). */
+    struct own_firing own;
+    struct firing_gap gap;
 };
 
 /* The parts of a timetable that the leader needs to compute facts and ticks. EVENT_TIMETABLE carries them too. */
@@ -175,6 +195,8 @@ struct timetable_view {
 
 /* ---- stored state ---- */
 
+#define DECLARER_SEEN_MS (24 * 3600 * 1000LL) /* see `seen_wall_ms` */
+
 struct declarer_image {
     struct slice name; /* 0 … LIMIT_NAME_BYTES; absent is the same as empty */
     uint64_t hash;     /* timetable_definition_hash of the definition that this host declared */
@@ -192,6 +214,30 @@ struct declarer_image {
      * whose job was edited may request a firing before its PUT arrives. */
     bool has_deferred;
 };
+
+enum side_presence {
+    SIDE_PRESENT,
+    SIDE_LEFT, /* the side's listed hosts have all withdrawn, or declared other times */
+    /* A host has asked for the next firing all the same, as when one host has a line for each side. From then on,
+     * declaring other times doesn't count as leaving. */
+    SIDE_RETURNED,
+};
+
+/* A timetable for whose firings hosts have asked, whether or not it is in force (ledger/sides.h). Only the first
+ * request for each firing is recorded. If a firing passes without a request, the next request starts the entry anew. */
+struct side_image {
+    struct timetable_definition definition; /* this and `holder`: from the request for `asked_s` */
+    struct slice holder;
+    int64_t first_s; /* hosts have asked for every firing from `first_s` to `asked_s` */
+    int64_t asked_s;
+    int64_t next_s; /* the firing after `asked_s`; FIRING_NEVER_S: none */
+    int64_t asked_wall_ms;
+    /* Two sets of other sides, with the SIDE_BIT of each one's index. */
+    uint32_t alternates_with; /* that side was asked for between the requests for two firings of this one */
+    uint32_t differs_from; /* a request of this side has shown that one of the two has a firing that the other lacks */
+    enum side_presence presence;
+};
+#define SIDE_BIT(index) (UINT32_C(1) << (index))
 
 /* The message of the newest refused acquire that the ledger has recorded. `planned_s` and `trigger` identify the
  * firing's record. Responses show the message with that record for as long as the record's reason equals `reason`. */
@@ -246,6 +292,8 @@ struct timetable_image {
     /* The firing of the acquire that last changed the expression or zone, if it was still due then; otherwise 0. An
      * earlier timetable may have opened that firing, and another host may have got it. Since feature version 11. */
     int64_t changed_firing_s;
+    const struct side_image *sides; /* since feature version 12 */
+    size_t n_sides;
 };
 
 #endif

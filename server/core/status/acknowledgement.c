@@ -13,7 +13,6 @@
 #include <stdio.h>
 
 #include "base/checksum.h"
-#include "core/ledger/declarers.h"
 #include "core/status/parts.h"
 #include "core/store/actions.h"
 #include "core/store/draft.h"
@@ -34,8 +33,6 @@ static const char *cause_name(const struct job_status *status)
         return "overrun 0"; /* the name that `search_add_lock` gives a host's first overrun */
     case CAUSE_OVERDUE:
         return "overdue";
-    case CAUSE_OUTDATED:
-        return "timetable_outdated";
     default:
         return firing_reason_name(status->history.problem.view.record.reason);
     }
@@ -201,9 +198,9 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
     } else if (search.ack != NULL) {
         job_visit_failures(&derivation->table->draft, &own->history, search_check_failure, &search);
     }
-    const struct declarer_image *outdated[LIMIT_DECLARERS];
-    for (size_t i = timetable_outdated_hosts(table, image, outdated); i-- > 0;) {
-        causes_add(causes, "timetable_outdated", outdated[i]->name, 0); /* the other hosts' successes don't end it */
+    if (own->double_runs.kind != CAUSE_NONE) { /* neither a success nor a new host name ends the acknowledgement */
+        causes_add(causes, own->double_runs.kind == CAUSE_SIDES ? "timetable_outdated" : "runs_twice", slice_of(NULL),
+                   0);
     }
     if (own->is_policy_overdue) {
         causes_add(causes, "overdue", schedule_has_job(image) ? part_host(table) : slice_of(NULL), search.success_ms);

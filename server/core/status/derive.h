@@ -95,6 +95,10 @@ void job_visit_failures(struct schedule_draft *draft, const struct job_history *
                         void *arg);
 bool job_has_run_outside_ledger(struct schedule_draft *draft);
 
+/* ---- double_runs.c ---- */
+
+void job_find_double_runs(struct derivation *derivation, struct double_runs *found);
+
 /* ---- late_retry.c ---- */
 
 struct late_retry {

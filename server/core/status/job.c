@@ -374,10 +374,10 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
         status->cause.message = find_cannot_start_message(table, status, summary->is_rolling);
     }
     if (status->overdue.since_wall_ms != 0 &&
-        (!state_is_problem(status->state) || status->cause.kind == CAUSE_OUTDATED)) {
+        (!state_is_problem(status->state) || cause_is_double_runs(status->cause.kind))) {
         describe_overdue(table, summary, status);
     }
-    if ((status->state == JOB_FAILING && status->cause.kind != CAUSE_OUTDATED) || status->state == JOB_STUCK) {
+    if ((status->state == JOB_FAILING && !cause_is_double_runs(status->cause.kind)) || status->state == JOB_STUCK) {
         status->cause.retry = find_retry(&derivation, summary, status);
     }
     status->absent_host = status->state == JOB_NO_HOST ? find_absent_host(table, summary) : (struct job_host){0};

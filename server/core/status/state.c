@@ -271,7 +271,7 @@ int64_t participant_absence_wall_ms(struct derivation *derivation)
 }
 
 /* Whether the schedule is `failing`. If so, sets the cause in `status`. Of several causes, the last one checked is
- * shown, because each is more informative than those before it. But an outdated host never hides another cause. */
+ * shown, because each is more informative than those before it. But double runs never hide another cause. */
 static bool check_failing(struct derivation *derivation, struct job_status *status)
 {
     const struct lock_table *table = derivation->table;
@@ -297,11 +297,9 @@ static bool check_failing(struct derivation *derivation, struct job_status *stat
     if (image->rolling.halt.token != 0) {
         cause = (struct job_cause){.kind = CAUSE_HALT, .holder = image->rolling.halt.holder};
     }
-    const struct declarer_image *outdated[LIMIT_DECLARERS];
-    size_t n_outdated = cause.kind == CAUSE_NONE ? timetable_outdated_hosts(table, image, outdated) : 0;
-    if (n_outdated > 0) {
-        cause = (struct job_cause){.kind = CAUSE_OUTDATED, .holder = outdated[0]->name, .n_others = n_outdated - 1};
-        status_add_cause(status, image->timetable.changed_wall_ms, cause);
+    if (cause.kind == CAUSE_NONE && status->double_runs.kind != CAUSE_NONE) {
+        cause = (struct job_cause){.kind = status->double_runs.kind, .holder = status->double_runs.holder};
+        status_add_cause(status, status->double_runs.since_wall_ms, cause);
     }
     status->cause = cause;
     return cause.kind != CAUSE_NONE;
@@ -325,6 +323,7 @@ bool job_derive_own_state(struct derivation *derivation, struct job_status *stat
     status->since_wall_ms = status->history.since_wall_ms;
     status->hostless_wall_ms = no_host_wall_ms(derivation);
     status->is_policy_overdue = derivation->now.now_ms >= policy_overdue_ms(derivation->table);
+    job_find_double_runs(derivation, &status->double_runs);
     job_visit_stuck(derivation, &status->history, status_add_cause, status);
     if (status->cause.kind != CAUSE_NONE) {
         status->state = JOB_STUCK;

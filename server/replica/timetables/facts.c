@@ -42,6 +42,64 @@ static void resolve_declaration(struct replica *replica, struct replica_wall_tim
     }
 }
 
+/* Which firing an acquire asks for. */
+enum naming { NAMES_NOTHING, NAMES_INSTANT, NAMES_CURRENT };
+
+/* `in_force` is the timetable that would name the current firing. Sets `instant` for NAMES_INSTANT. */
+static enum naming naming_of(struct replica_wall_time now, const struct timetable_plan *in_force,
+                             const struct acquire_command *acquire, struct instant *instant)
+{
+    if (slice_is_present(acquire->occurrence)) {
+        return instant_parse(acquire->occurrence, instant) && is_recordable(instant->seconds) ? NAMES_INSTANT
+                                                                                              : NAMES_NOTHING;
+    }
+    return (acquire->wants_firing || in_force->definition.is_enforced) && knows_time(now) ? NAMES_CURRENT
+                                                                                          : NAMES_NOTHING;
+}
+
+/* Returns the firing that the acquire means by its own declaration, or zeros if the declared timetable has none. */
+static struct own_firing resolve_own_firing(struct replica *replica, struct replica_wall_time now,
+                                            const struct timetable_plan *in_force,
+                                            const struct acquire_command *acquire)
+{
+    struct timetable own;
+    struct instant asked = {0};
+    enum naming naming = naming_of(now, in_force, acquire, &asked);
+    if (naming == NAMES_NOTHING || !timetables_load(replica, &acquire->declaration->definition, now.ms, &own)) {
+        return (struct own_firing){0};
+    }
+    bool is_planned = naming == NAMES_INSTANT
+                          ? timetable_fires_at(&own, asked.seconds)
+                          : timetable_name(&own, now.ms, &asked.seconds) && is_recordable(asked.seconds);
+    if (!is_planned || asked.seconds == 0) {
+        return (struct own_firing){0};
+    }
+    return (struct own_firing){.previous_s = timetables_previous_s(&own, asked.seconds),
+                               .instant_s = asked.seconds,
+                               .next_s = timetables_next_s(&own, asked.seconds)};
+}
+
+/* Computes `own` and `gap` for an acquire that declares other instants than the timetable `stored` has. */
+static void resolve_gap(struct replica *replica, struct replica_wall_time now, const struct timetable_plan *stored,
+                        struct acquire_command *acquire)
+{
+    struct firing_facts *facts = &acquire->facts;
+    struct timetable timetable;
+    if (facts->own.instant_s == 0) { /* a waiter keeps its firing */
+        facts->own = resolve_own_firing(replica, now, stored, acquire);
+    }
+    int64_t own_s = facts->own.instant_s;
+    if (own_s == 0 || !timetables_load_plan(replica, stored, now.ms, &timetable) ||
+        timetable_fires_at(&timetable, own_s)) {
+        return;
+    }
+    int64_t start_s = timetables_previous_s(&timetable, own_s);
+    facts->gap = (struct firing_gap){.hash = stored->hash,
+                                     .earlier_s = timetables_previous_s(&timetable, start_s),
+                                     .start_s = start_s,
+                                     .end_s = timetables_next_s(&timetable, own_s)};
+}
+
 /* Sets `plan` to the timetable that will be in force once the acquire's declaration, if it has one, is applied. Also
  * computes the facts of that declaration. Returns false if there will be no timetable. */
 static bool resolve_plan(struct replica *replica, struct replica_wall_time now, struct acquire_command *acquire,
@@ -53,10 +111,15 @@ static bool resolve_plan(struct replica *replica, struct replica_wall_time now, 
         return is_stored;
     }
     resolve_declaration(replica, now, &declaration->definition, is_stored ? plan : NULL, &acquire->facts);
-    if (acquire->facts.declared_hash == 0 ||
-        (is_stored && (plan->hash == acquire->facts.declared_hash ||
-                       !lock_table_acquire_declares(replica->table, acquire, now.ms)))) {
+    acquire->facts.gap = (struct firing_gap){0};
+    if (acquire->facts.declared_hash == 0 || (is_stored && plan->hash == acquire->facts.declared_hash)) {
         return is_stored;
+    }
+    if (is_stored) {
+        resolve_gap(replica, now, plan, acquire);
+        if (!lock_table_acquire_declares(replica->table, acquire, now.ms)) {
+            return true;
+        }
     }
     const struct timetable_definition definition =
         is_stored
@@ -70,45 +133,17 @@ static bool resolve_plan(struct replica *replica, struct replica_wall_time now, 
     return true;
 }
 
-/* For an acquire that declares other instants than `plan` has, returns the firing that it means by its own declaration.
- * `asked` is the instant that the client has named, or NULL if the service names the firing. Returns 0 if the declared
- * timetable has no such firing, and for any other acquire. */
-static int64_t resolve_own_firing_s(struct replica *replica, struct replica_wall_time now,
-                                    const struct timetable_plan *plan, const struct acquire_command *acquire,
-                                    const struct instant *asked)
-{
-    struct timetable own;
-    if (acquire->declaration == NULL || acquire->facts.declared_hash == 0 ||
-        acquire->facts.declared_hash == plan->hash ||
-        feature_version_in_force(replica) < RULES_VERSION_OUTDATED_HOSTS ||
-        !timetables_load(replica, &acquire->declaration->definition, now.ms, &own)) {
-        return 0;
-    }
-    if (asked != NULL) {
-        return timetable_fires_at(&own, asked->seconds) ? asked->seconds : 0;
-    }
-    int64_t own_s;
-    return timetable_name(&own, now.ms, &own_s) && is_recordable(own_s) ? own_s : 0;
-}
-
 static void resolve_instant(struct replica *replica, struct replica_wall_time now, const struct timetable_plan *plan,
                             struct acquire_command *acquire)
 {
     struct firing_facts *facts = &acquire->facts;
     struct timetable timetable;
     struct instant instant = {0};
-    bool has_occurrence = slice_is_present(acquire->occurrence);
-    bool is_named = !has_occurrence && (acquire->wants_firing || plan->definition.is_enforced) && knows_time(now);
-    bool is_instant = has_occurrence && instant_parse(acquire->occurrence, &instant) && is_recordable(instant.seconds);
-    if (!is_named && !is_instant) {
+    enum naming naming = naming_of(now, plan, acquire, &instant);
+    if (naming == NAMES_NOTHING || !timetables_load_plan(replica, plan, now.ms, &timetable)) {
         return;
     }
-    /* This comes first, because only the timetable that was loaded last is valid. */
-    int64_t own_s = resolve_own_firing_s(replica, now, plan, acquire, is_instant ? &instant : NULL);
-    if (!timetables_load_plan(replica, plan, now.ms, &timetable)) {
-        return;
-    }
-    if (is_named) {
+    if (naming == NAMES_CURRENT) {
         facts->is_planned = timetable_name(&timetable, now.ms, &instant.seconds) && is_recordable(instant.seconds);
         facts->instant_s = facts->is_planned ? instant.seconds : now.ms / 1000;
     } else {
@@ -121,7 +156,9 @@ static void resolve_instant(struct replica *replica, struct replica_wall_time no
     if (facts->is_planned) {
         facts->local_s = timetables_local_s(&timetable, facts->instant_s);
     }
-    facts->stray_s = own_s != 0 && !timetable_fires_at(&timetable, own_s) ? own_s : 0;
+    if (plan->hash == facts->declared_hash && facts->is_planned && facts->instant_s != 0) {
+        facts->own = (struct own_firing){facts->previous_s, facts->instant_s, facts->next_s};
+    }
 }
 
 /* A cheap check that spares most acquires the lookup of a timetable. In a cluster without timetables, it is true only
@@ -138,12 +175,21 @@ static void refresh_firing(struct replica *replica, struct replica_wall_time now
     struct firing_facts *facts = &acquire->facts;
     struct timetable_plan plan;
     bool has_plan = may_have_facts(replica, acquire) && resolve_plan(replica, now, acquire, &plan);
-    if (has_plan && facts->hash == plan.hash) {
-        return;
+    if (!has_plan || facts->hash != plan.hash) {
+        *facts = (struct firing_facts){.declared_hash = facts->declared_hash,
+                                       .declared_next_s = facts->declared_next_s,
+                                       .own = facts->own,
+                                       .gap = facts->gap};
+        if (has_plan) {
+            resolve_instant(replica, now, &plan, acquire);
+        }
     }
-    *facts = (struct firing_facts){.declared_hash = facts->declared_hash, .declared_next_s = facts->declared_next_s};
-    if (has_plan) {
-        resolve_instant(replica, now, &plan, acquire);
+    uint32_t version = feature_version_in_force(replica);
+    bool is_stray = facts->hash != 0 && facts->gap.hash == facts->hash;
+    facts->stray_s = is_stray && version >= RULES_VERSION_OUTDATED_HOSTS ? facts->own.instant_s : 0;
+    if (facts->hash == 0 || version < RULES_VERSION_SIDES) {
+        facts->own = (struct own_firing){0};
+        facts->gap = (struct firing_gap){0};
     }
 }
 
