@@ -271,7 +271,8 @@ enum baton_flag {
      * most 8 standbys wait for one firing, and refuses further ones at once unless the lock is available (see
      * BATON_ENOUGH_STANDBYS). */
     BATON_STANDBY = 1 << 0,
-    /* If the schedule already has a different timetable, keep it instead of replacing it with the request's. */
+    /* If the schedule's timetable has the same times but another window, attempts or retry delay, keep it. Other times
+     * normally come into force even with this flag. */
     BATON_KEEP_TIMETABLE = 1 << 1,
     /* Make the job a rolling job, which runs on every host, by default on one at a time. The request's `schedule` names
      * the job, and this host's lock gets the id SCHEDULE@HOLDER. */

@@ -345,7 +345,7 @@ paths:
                 $ref: '#/components/schemas/Problem'
         '422':
           description: |-
-            The TTL is too short or too long, `@firing` was sent and the schedule has no timetable, or the request's timetable is outdated. No lock was granted.
+            The TTL is too short or too long, `@firing` was sent and the schedule has no timetable, or the job runs at another time than the request declares. No lock was granted.
 
             Codes: `ttl_too_short`, `ttl_too_long`, `no_timetable`, `timetable_outdated`.
           headers:
@@ -1863,11 +1863,11 @@ paths:
 
         - Each host may **declare** the timetable, and is then one of its declarers. The newest change wins, and an unchanged
           declaration writes nothing.
-        - A host is **outdated** if it only repeats other times than those in force. While other hosts run the job at the times in
-          force, its declaration replaces nothing, and an acquire that carries it gets `timetable_outdated` for a firing that the
-          timetable in force lacks. A request without `holder` is never outdated.
-        - An admin may **enforce** the timetable. Every acquire without an `occurrence` then gets the current firing. Anyone else
-          who sets `enforced` or changes an enforced timetable gets 403.
+        - If hosts keep declaring different times with their acquires, the host that is due first runs the job, and the others get
+          `timetable_outdated`.
+        - An admin may **enforce** the timetable. Every acquire without an `occurrence` then gets the current firing, and one that
+          names a firing of other times gets `timetable_outdated`. Anyone else who sets `enforced` or changes an enforced timetable
+          gets 403.
         - With `batond --fleetlock`, a request without `holder` for a FleetLock group (`reboot.GROUP`) gets 400 `invalid_name`.
 
         A request with `holder` and without `enforced` counts as a host's declaration, even if an admin sends it. It succeeds if
@@ -9783,7 +9783,8 @@ components:
           nullable: true
         replace:
           description: 'With false, an existing timetable stays, and the host is only recorded as a declarer. If no remaining declarer
-            has the existing timetable, an agent replaces it even with false. Default: true.'
+            has the existing timetable, an agent replaces it even with false. So does an acquire that declares other times, unless it
+            is for a trigger, a rolling job or a firing that was already granted. Default: true.'
           type: boolean
           nullable: true
     ActionList:
@@ -10284,7 +10285,7 @@ components:
       properties:
         status:
           description: |-
-            `unchanged` and `declared`: the timetable is in effect. `differs`: a different one is in effect, and `replace` was false or the host is outdated. `enforced`: a different one is enforced. `capacity`: a limit is reached. `invalid`: the cluster cannot evaluate it.
+            `unchanged` and `declared`: the timetable is in effect. `differs`: a different one is in effect, and `replace` was false or the acquire got `timetable_outdated`. `enforced`: a different one is enforced. `capacity`: a limit is reached. `invalid`: the cluster cannot evaluate it.
 
             Known values: `unchanged`, `declared`, `differs`, `enforced`, `capacity`, `invalid`. A later release may add others.
           type: string
@@ -12332,7 +12333,8 @@ components:
       - text
       properties:
         code:
-          description: A reason of the ledger, or `no_host`, `host_down`, `overrun`, `overdue`, `timetable_outdated` or `expired`.
+          description: A reason of the ledger, or `no_host`, `host_down`, `overrun`, `overdue`, `timetable_outdated`, `runs_twice` or
+            `expired`.
           type: string
         holder:
           description: The host concerned, if there is one.
@@ -15484,7 +15486,8 @@ components:
           nullable: true
         replace:
           description: 'With false, an existing timetable stays, and the host is only recorded as a declarer. If no remaining declarer
-            has the existing timetable, an agent replaces it even with false. Default: true.'
+            has the existing timetable, an agent replaces it even with false. So does an acquire that declares other times, unless it
+            is for a trigger, a rolling job or a firing that was already granted. Default: true.'
           type: boolean
           nullable: true
         enforced:

@@ -143,7 +143,7 @@ info:
     | The idempotency key was used with another body, or its grant has ended | `idempotency_conflict`, `grant_ended` |
     | The job doesn't allow `"release": false` | `invalid_field` |
     | The TTL is out of range | `ttl_too_short`, `ttl_too_long` |
-    | The firing is not due, or only an outdated timetable has it | `no_timetable`, `outside_window`, `timetable_outdated` |
+    | The firing is not due, or the job runs at another time | `no_timetable`, `outside_window`, `timetable_outdated` |
     | The occurrence has succeeded, is running, has used all attempts, or may have run before a restore | `occurrence_done`, `lock_held`, `attempts_exhausted` |
     | The firing is a rerun, and the request lacks `reruns` | `frozen` (`rerun`) |
     | `start_within_ms` rules out a start now | `outside_window` |
@@ -449,8 +449,8 @@ paths:
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "422":
           description: >-
-            The TTL is too short or too long, `@firing` was sent and the schedule has no timetable, or the request's timetable is
-            outdated. No lock was granted.
+            The TTL is too short or too long, `@firing` was sent and the schedule has no timetable, or the job runs at another time
+            than the request declares. No lock was granted.
           headers:
             Baton-Node: {$ref: "#/components/headers/Baton-Node"}
             Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -1032,11 +1032,11 @@ paths:
 
         - Each host may **declare** the timetable, and is then one of its declarers. The newest change wins, and an unchanged
           declaration writes nothing.
-        - A host is **outdated** if it only repeats other times than those in force. While other hosts run the job at the times in
-          force, its declaration replaces nothing, and an acquire that carries it gets `timetable_outdated` for a firing that the
-          timetable in force lacks. A request without `holder` is never outdated.
-        - An admin may **enforce** the timetable. Every acquire without an `occurrence` then gets the current firing. Anyone else
-          who sets `enforced` or changes an enforced timetable gets 403.
+        - If hosts keep declaring different times with their acquires, the host that is due first runs the job, and the others get
+          `timetable_outdated`.
+        - An admin may **enforce** the timetable. Every acquire without an `occurrence` then gets the current firing, and one that
+          names a firing of other times gets `timetable_outdated`. Anyone else who sets `enforced` or changes an enforced timetable
+          gets 403.
         - With `batond --fleetlock`, a request without `holder` for a FleetLock group (`reboot.GROUP`) gets 400 `invalid_name`.
 
         A request with `holder` and without `enforced` counts as a host's declaration, even if an admin sends it. It succeeds if
@@ -4515,15 +4515,16 @@ components:
           The schedule has no timetable, so it has no firings. Set one with PUT /schedules/ID/timetable, or start the agent that
           runs the job.
     timetable_outdated:
-      summary: The job has moved, and this host still has the old time
+      summary: Hosts disagree about the time, and another one has just run the job
       value:
         type: urn:baton:problem:timetable_outdated
-        title: The host's timetable is outdated
+        title: The job runs at another time
         status: 422
         code: timetable_outdated
         detail: >-
-          This host's timetable ('0 3 * * *' in UTC) is outdated: the job now has '0 5 * * *' in UTC. Correct the job on this
-          host. If this host is right, run: baton schedule set nightly --cron '0 3 * * *' --timezone UTC
+          host-a ran the job at 2027-03-02T03:00:00Z. The timetable in force is '0 3 * * *' in UTC, but this host has '0 5 * * *'
+          in UTC. Correct the job wherever its time is wrong. If this host is right, run: baton schedule set nightly --enforced
+          --cron '0 5 * * *' --timezone UTC
     outside_window:
       summary: The firing's window has closed
       value:
@@ -5021,7 +5022,8 @@ components:
         replace: &timetable_request_replace
           description: >-
             With false, an existing timetable stays, and the host is only recorded as a declarer. If no remaining declarer has the
-            existing timetable, an agent replaces it even with false. Default: true.
+            existing timetable, an agent replaces it even with false. So does an acquire that declares other times, unless it is for
+            a trigger, a rolling job or a firing that was already granted. Default: true.
           type: [boolean, "null"]
         enforced:
           description: >-
@@ -6935,7 +6937,9 @@ components:
           required: [code, holder, text]
           properties:
             code:
-              description: A reason of the ledger, or `no_host`, `host_down`, `overrun`, `overdue`, `timetable_outdated` or `expired`.
+              description: >-
+                A reason of the ledger, or `no_host`, `host_down`, `overrun`, `overdue`, `timetable_outdated`, `runs_twice` or
+                `expired`.
               type: string
               maxLength: 32
             holder:
@@ -7749,8 +7753,8 @@ components:
         status:
           description: >-
             `unchanged` and `declared`: the timetable is in effect. `differs`: a different one is in effect, and `replace` was
-            false or the host is outdated. `enforced`: a different one is enforced. `capacity`: a limit is reached. `invalid`: the
-            cluster cannot evaluate it.
+            false or the acquire got `timetable_outdated`. `enforced`: a different one is enforced. `capacity`: a limit is reached.
+            `invalid`: the cluster cannot evaluate it.
           type: string
           enum: [unchanged, declared, differs, enforced, capacity, invalid]
         detail:
@@ -9198,8 +9202,8 @@ components:
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     TimetableOutdated:
       description: >-
-        The request repeats a timetable that has since been changed, and asks for a firing that the timetable in force doesn't
-        have. Report the error, and don't retry. The job is `failing` until the host's timetable is corrected or withdrawn.
+        The request asks for a firing that only its own timetable has. The timetable in force has just run the job, or is enforced.
+        Report the error, and don't retry. Give all hosts the same times.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]

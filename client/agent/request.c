@@ -68,9 +68,9 @@ struct request_parts {
     struct baton_constraints constraints;
 };
 
-/* Builds the firing's request, which points into `parts`. BATON_KEEP_TIMETABLE keeps the request from replacing the
- * service's timetable, which the agent declares separately. Otherwise two hosts with different files would keep
- * overwriting each other's timetable. */
+/* Builds the firing's request, which points into `parts`. The agent declares its timetable separately, so the request
+ * has BATON_KEEP_TIMETABLE. Otherwise two hosts with different files would keep overwriting each other's settings, and
+ * a standby's retry would undo a move. */
 static struct baton_request request_of(const struct pending *pending, struct request_parts *parts)
 {
     *parts = (struct request_parts){request_timetable(pending->job), pending->job->spec.constraints};

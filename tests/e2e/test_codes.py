@@ -41,9 +41,8 @@ def attempts_exhausted(node, schedule):
 
 def timetable_outdated(node, schedule):
     old = {"cron": "0 3 * * *", "timezone": "UTC"}
-    equal(node.request("PUT", f"/schedules/{schedule}/timetable", {**old, "holder": "old"}).status, 200, "the old time")
-    equal(node.request("PUT", f"/schedules/{schedule}/timetable", {**old, "cron": "0 5 * * *"}).status, 200, "the move")
-    return node.acquire(schedule, holder="old", occurrence="@firing", timetable=old)
+    equal(node.request("PUT", f"/schedules/{schedule}/timetable", {**old, "cron": "0 5 * * *", "enforced": True}).status, 200, "the move")
+    return node.acquire(schedule, holder="old", occurrence="2026-03-01T03:00:00Z", timetable=old)
 
 
 def lock_held(node, schedule):

@@ -251,7 +251,7 @@ def test_an_acquire_declares_a_timetable_and_is_never_stopped_by_it():
             found = problem(node.acquire(schedule, holder="b", occurrence="other", timetable=fields), 409, "lock_held")["timetable"]
             return found["status"], "detail" in found, found["conflicts"]
 
-        equal(status(every_ms=HOUR_MS, replace=False), ("differs", True, ["b"]), "an agent keeps what is there")
+        equal(status(cron=cron, replace=False), ("differs", True, ["b"]), "an agent keeps the settings that are there")
         equal(status(cron=cron, timezone="Mars/Olympus")[:2], ("invalid", True), "a zone that the server lacks")
         equal(timetable(other, schedule).json["cron"], cron, "unchanged so far")
         equal(status(every_ms=HOUR_MS), ("declared", False, ["a"]), "baton run replaces it")

@@ -97,7 +97,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
         {"progress-fd", 0, "N", "write events to descriptor N as JSON lines; SIGUSR2 then drains",
          .number = &options->progress_fd},
         {"standby", 0, NULL, "stand by as with --attempts, without setting their number", .flag = &options->standby},
-        {"keep-timetable", 0, NULL, "don't replace a different timetable in the service",
+        {"keep-timetable", 0, NULL, "don't replace the service's window, attempts and retry delay",
          .flag = &options->keeps_timetable},
         {"handover", 0, NULL, NULL, .flag = &options->is_agents},
         {0},
