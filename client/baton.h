@@ -300,7 +300,7 @@ struct baton_request {
      * (30 s by default), and is refused if there is no estimate. */
     uint64_t ttl_ms;
     /* How long the job is expected to run, or 0. If the job's policy, which an admin sets on the service, has a larger
-     * estimate, that one applies. The TTL must cover the estimate plus the safety margin. */
+     * estimate, the service lengthens the TTL for it. `ttl_ms` must cover your own estimate plus the safety margin. */
     uint64_t estimated_duration_ms;
     /* The firing that this run is for: usually its planned time in RFC 3339 format, or BATON_FIRING. An occurrence that
      * has succeeded is not granted again. NULL requests a plain lock, which only keeps runs from overlapping. But with

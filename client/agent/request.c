@@ -94,7 +94,7 @@ static struct baton_request request_of(const struct pending *pending, struct req
 /* The settings of the service's policy that limit a job's TTL. */
 struct ttl_policy {
     bool is_known; /* false if the policy was not read from the service, and these are the defaults */
-    uint64_t estimate_ms, margin_ms, most_ms;
+    uint64_t margin_ms, most_ms;
 };
 
 static const struct ttl_policy default_policy = {.margin_ms = RUN_MARGIN_MS, .most_ms = UINT64_MAX};
@@ -107,7 +107,6 @@ static struct ttl_policy get_policy(struct baton *client, const struct config_jo
     (void)snprintf(path, sizeof path, "/schedules/%s", job->spec.id);
     struct baton_call call = {.method = "GET", .path = path, .timeout_ms = POLICY_TIMEOUT_MS, .is_one_round = true};
     if (baton_call(client, &call, &response, result) == BATON_OK) {
-        (void)result_number(response, "estimated_duration_ms", &policy.estimate_ms);
         (void)result_number(response, "safety_margin_ms", &policy.margin_ms);
         policy.most_ms = result_number(response, "max_ttl_ms", &policy.most_ms) ? policy.most_ms : UINT64_MAX;
     }
@@ -117,11 +116,12 @@ static struct ttl_policy get_policy(struct baton *client, const struct config_jo
 }
 
 /* Prints a warning and returns false if the policy would refuse the job's `ttl`. The job's own `margin` is not sent to
- * the service, so it does not lower the margin that the policy demands. */
+ * the service, so it does not lower the margin that the policy demands. A policy with a longer estimate or margin
+ * lengthens the TTL instead of refusing it. */
 static bool check_ttl(const struct config_job *job, const struct ttl_policy *policy)
 {
     const struct spec *spec = &job->spec;
-    uint64_t least_ms = MAX(spec->estimate_ms, policy->estimate_ms) + policy->margin_ms;
+    uint64_t least_ms = spec->estimate_ms + MIN(policy->margin_ms, RUN_MARGIN_MS);
     if (spec->ttl_ms != 0 && spec->ttl_ms < least_ms) {
         command_complain("%s:%d: warning: job \"%s\": the ttl is %s, and %sthe service demands %s for the estimate and "
                          "its own margin: raise the ttl, or lower that with baton schedule set %s --margin",

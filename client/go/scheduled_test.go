@@ -93,7 +93,7 @@ func TestZoneThatThisHostLacksIsLeftToTheService(t *testing.T) {
 
 func TestScheduledJobGivesUpWhatTheServiceRefuses(t *testing.T) {
 	client, job := setUp(t)
-	job.TTL = 40 * time.Second
+	job.TTL = 20 * time.Second
 	api(t, client, "PUT", "/schedules/"+job.Name, `{"estimated_duration_ms": 300000}`, new(any))
 	plan, err := scheduled(job)
 	expect(t, err, nil)

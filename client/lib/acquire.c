@@ -38,19 +38,17 @@ static struct baton_lock *lock_open(struct baton *client, const struct baton_req
     if (lock == NULL) {
         return NULL;
     }
-    /* Never rely on a longer TTL than was requested, whatever the response says. */
-    uint64_t ttl_ms = request->ttl_ms != 0 && request->ttl_ms < terms->ttl_ms ? request->ttl_ms : terms->ttl_ms;
     struct deadline_terms deadline = {
         .first_sent_ns = call->first_sent_ns,
         .last_sent_ns = call->last_sent_ns,
-        .ttl_ms = ttl_ms,
+        .ttl_ms = terms->ttl_ms, /* a policy can make it longer than was requested */
         .remaining_ms = terms->remaining_ms,
         .grace_ms = request->grace_ms,
     };
     lock->client = client;
     memcpy(lock->schedule, request->schedule, strlen(request->schedule) + 1);
     lock->token = terms->token;
-    lock->ttl_ms = ttl_ms;
+    lock->ttl_ms = terms->ttl_ms;
     lock->grace_ms = request->grace_ms;
     lock->sent_ns = call->first_sent_ns;
     atomic_store(lock->deadline_ns, deadline_of(&deadline));

@@ -205,8 +205,7 @@ static bool check_naming(const struct run_options *options)
 static bool settle_firing(struct run_options *options)
 {
     prefer_command_line(options);
-    /* The agent passes on a name that the service has already granted. */
-    if (!check_naming(options) || (!options->is_agents && !occurrence_check(options->occurrence))) {
+    if (!check_naming(options)) {
         return false;
     }
     struct spec *spec = &options->spec;

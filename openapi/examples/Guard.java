@@ -330,11 +330,6 @@ public final class Guard {
         }
         String occurrence = setting("BATON_OCCURRENCE", null);
         if (occurrence != null) {
-            if (occurrence.matches("(?is)(minute|hour|night|week|month|year)(ly)?|day|daily|today|date|midnight|firing|now|.*([$`%]|[{][{]).*")) {
-                System.err.println("BATON_OCCURRENCE=" + occurrence
-                        + " is a fixed word or a placeholder, so the job would run only once: unset it, and use --cron");
-                System.exit(USAGE);
-            }
             firing.put("occurrence", occurrence);
         }
         if (firing.isEmpty() || firing.containsKey("cron") != firing.containsKey("timezone")) {

@@ -346,9 +346,6 @@ path=/locks/$schedule
 occurrence=${BATON_OCCURRENCE:-}
 [ -n "$cron$occurrence" ] ||
     fail $USAGE "guard.sh: say when $schedule is due: add the crontab line's time fields, as in --cron '0 3 * * *', or set BATON_OCCURRENCE"
-if printf %s "$occurrence" | grep -qiE '^((minute|hour|night|week|month|year)(ly)?|day|daily|today|date|midnight|firing|now)$|[$`%]|[{][{]'; then
-    fail $USAGE "guard.sh: BATON_OCCURRENCE=$occurrence is a fixed word or a placeholder, so the job would run only once: unset it, and use --cron"
-fi
 case $cron in
 CRON_TZ=* | TZ=*) fail $USAGE 'guard.sh: name the zone with --timezone, not in --cron' ;;
 '' | *@* | DST=*) ;;

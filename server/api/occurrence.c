@@ -1,9 +1,11 @@
-/* occurrence: parses the `occurrence` of an acquire, which names the firing that the lock is for. It removes the spaces
- * from a timestamp. It also expands @minute, @hour and @day to a timestamp, so that the log entry holds a fixed
- * value. */
+/* occurrence: parses the `occurrence` of an acquire, which names the firing that the lock is for. It refuses names that
+ * were meant to change but never do, and removes the spaces from a timestamp. It also expands @minute, @hour and @day
+ * to a timestamp, so that the log entry holds a fixed value. */
 #include "api/occurrence.h"
 
+#include <ctype.h>
 #include <string.h>
+#include <strings.h>
 
 #include "api/field.h"
 #include "base/limits.h"
@@ -30,6 +32,33 @@ static struct slice instant_without_spaces(struct slice text, uint8_t out[LIMIT_
     return instant_parse(joined, &instant) ? joined : text;
 }
 
+/* Whether `text` is a word that people send when they mean a period, in any case of letters. */
+static bool is_word_for_period(struct slice text)
+{
+    static const char *const words[] = {"minute", "minutely", "hour",    "hourly",   "day",    "daily", "today",
+                                        "date",   "night",    "nightly", "midnight", "firing", "now",   "week",
+                                        "weekly", "month",    "monthly", "year",     "yearly"};
+    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+        if (text.len == strlen(words[i]) && strncasecmp((const char *)text.base, words[i], text.len) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether `text` has something that a shell, a template or strftime should have replaced. */
+static bool has_placeholder(struct slice text)
+{
+    for (size_t i = 0; i < text.len; i++) {
+        uint8_t byte = text.base[i];
+        uint8_t next = i + 1 < text.len ? text.base[i + 1] : 0;
+        if (byte == '$' || byte == '`' || (byte == '{' && next == '{') || (byte == '%' && isalpha(next))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool take_occurrence(const struct given *given, struct slice text)
 {
     if (slice_equal(text, slice_of("@firing"))) {
@@ -39,6 +68,16 @@ bool take_occurrence(const struct given *given, struct slice text)
     /* Taken as a fixed name, a mistyped keyword such as @daily would let the job run only once. */
     if (slice_begins(text, slice_of("@")) && occurrence_period_s(text) == 0) {
         return refuse_value(given, "be an instant, @minute, @hour, @day or @firing, or a name without a leading @");
+    }
+    if (is_word_for_period(text)) {
+        return refuse_value(given,
+                            "change with each firing: under the fixed name %.*s, the job would run only once. Use "
+                            "@day, @hour or @minute, or replace it with a cron expression for the job",
+                            SLICE_PRINT(text));
+    }
+    if (has_placeholder(text)) {
+        return refuse_value(given, "have no $, `, {{, or %% before a letter: under a placeholder that wasn't expanded, "
+                                   "the job would run only once");
     }
     uint8_t joined[LIMIT_OCCURRENCE_BYTES];
     text = instant_without_spaces(text, joined);

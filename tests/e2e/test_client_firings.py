@@ -104,7 +104,7 @@ def test_bad_input_is_named_and_changes_nothing():
         (["--every", "1h", "--occurrence", "@day"], {}, "remove --occurrence"),
         (["--every", "1h", "--estimate", "10m", "--window", "10m"], {}, "--window 10m is too short"),
         (["--every", "1h", "--attempts", "0"], {}, "--attempts"),
-        (["--ttl", "1m", "--occurrence", "day"], {}, "did you mean @day?"),
+        (["--ttl", "1m", "--occurrence", "day"], {}, "Use @day"),
         (["--ttl", "1m"], {"BATON_OCCURRENCE": "$(date)"}, "placeholder"),
         (["--ttl", "1m", "--attempts", "3"], {}, "--attempts needs"),
         (["--ttl", "1m", "--window", "1h"], {}, "--window needs a timetable"),

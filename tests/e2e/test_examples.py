@@ -174,7 +174,7 @@ class Scene:
     def sends_its_timetable(self, guard):
         for name in ("Daily", "backup-$DATE"):
             guard.environment["BATON_OCCURRENCE"] = name
-            check("only once" in guard.start().end(USAGE), f"{guard.language} refuses {name}")
+            check("only once" in guard.start().end(NOT_GRANTED), f"{guard.language} refuses {name}")
         del guard.environment["BATON_OCCURRENCE"]
         check("BATON_OCCURRENCE" in guard.start().end(USAGE), f"{guard.language} asks for the firing")
         guard.environment["BATON_HOLDER"] = holder = 'a"b&ttl=1+%41'

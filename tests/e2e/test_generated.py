@@ -7,6 +7,7 @@ BATON_SEED=N gives the same requests again; tests/full.sh takes fresh ones."""
 import http.client
 import os
 import random
+import re
 import secrets
 
 import marks
@@ -73,6 +74,8 @@ class Players:
                 request.body["ttl_ms"] = 600000
         if " " in (request.body.get("occurrence") or ""):  # the pattern doesn't know the calendar
             request.body["occurrence"] = "2026-03-01 03:00:00 +0100"
+        if request.body.get("occurrence"):  # nor the placeholders, which a stored occurrence may have
+            request.body["occurrence"] = re.sub("[$`{%]", "_", request.body["occurrence"])
         if isinstance(request.body.get("timetable"), dict) and self.chance.random() < 0.5:
             self.mend_timetable(request.body["timetable"])
         if request.body.get("wait_ms"):  # it must not have to wait

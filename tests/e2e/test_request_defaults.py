@@ -83,3 +83,12 @@ def test_a_failure_that_is_reported_after_the_lock_has_its_real_duration():
 def test_an_unknown_keyword_is_no_occurrence():
     answer = shared_cluster().nodes[0].acquire(unique("daily"), occurrence="@daily")
     equal((answer.status, answer.json["field"]), (400, "occurrence"), repr(answer))
+
+
+def test_a_name_that_was_meant_to_change_is_no_occurrence():
+    node = shared_cluster().nodes[0]
+    for name in ("daily", "NOW", "run-${DATE}", "%Y"):
+        answer = node.acquire(unique("fixed"), occurrence=name)
+        equal((answer.status, answer.json["field"]), (400, "occurrence"), repr(answer))
+    for name in ("migration-42", "daily-1", "backup", "100%", "a%3Ab", "{a}"):
+        equal(node.acquire(unique("once"), occurrence=name).status, 201, name)

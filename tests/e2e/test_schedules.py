@@ -98,7 +98,7 @@ def test_the_ttl_rule_is_each_schedules_own():
     for node, other in ways():
         schedule = unique("ttl")
         put(node, schedule, estimated_duration_ms=2000, safety_margin_ms=500, max_ttl_ms=9000)
-        body = problem(other.acquire(schedule, ttl_ms=2499), 422, "ttl_too_short")
+        body = problem(other.acquire(schedule, ttl_ms=499), 422, "ttl_too_short")
         numbers = (body["minimum_ms"], body["estimated_duration_ms"], body["safety_margin_ms"])
         equal(numbers, (2500, 2000, 500), "numbers")
         equal(problem(other.acquire(schedule, ttl_ms=9001), 422, "ttl_too_long")["maximum_ms"], 9000, "maximum")
@@ -108,6 +108,17 @@ def test_the_ttl_rule_is_each_schedules_own():
         equal((lock.status, lock.json["ttl_ms"]), (201, 2500), "without a TTL: estimate and margin")
         problem(node.renew(schedule, lock.json["token"], ttl_ms=9001), 422, "ttl_too_long")
         equal(node.renew(schedule, lock.json["token"], ttl_ms=9000).status, 200, "renewed to the longest")
+
+
+def test_a_policy_lengthens_a_ttl_that_only_it_makes_too_short():
+    for node, other in ways():
+        schedule = unique("ttl")
+        put(node, schedule, safety_margin_ms=600000)
+        lock = other.acquire(schedule, ttl_ms=60000)
+        equal((lock.status, lock.json["ttl_ms"]), (201, 600000), "the grant")
+        equal(other.renew(schedule, lock.json["token"], ttl_ms=60000).json["ttl_ms"], 600000, "a renewal")
+        batch = {"locks": [{"schedule_id": schedule, "token": lock.json["token"], "ttl_ms": 60000}]}
+        equal(other.request("POST", "/renew", batch).json["results"][0]["ttl_ms"], 600000, "a renewal in a batch")
 
 
 def test_a_grant_keeps_the_terms_it_was_granted_under():
@@ -357,7 +368,7 @@ def test_runs_are_kept_newest_first():
         for i in range(20):
             lock = node.acquire(schedule, holder=f"h{i}", occurrence=f"o{i}").json
             equal(node.release(schedule, lock["token"], "succeeded" if i % 2 else "failed").status, 200, "release")
-        running = node.acquire(schedule, holder="now", occurrence="now").json
+        running = node.acquire(schedule, holder="now", occurrence="o20").json
         kept = runs(other, schedule)
         equal(len(kept), 16, "the last 16 are kept")
         equal((kept[0]["token"], kept[0]["outcome"], kept[0]["ended_at"]), (running["token"], "running", None), "the newest")

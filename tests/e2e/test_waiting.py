@@ -253,13 +253,14 @@ def test_a_policy_that_forbids_what_waits_answers_it():
     for node, other in ways():
         schedule = unique("terms")
         put(node, schedule)
-        take(node, schedule)
+        token = take(node, schedule)
         short, long = queue_up([node, other], schedule, 2, ttl_ms=100000)[0], queue_up([other], schedule, 1, ttl_ms=200000)[0]
         put(other, schedule, max_ttl_ms=150000)
         equal(problem(long.answer(), 422, "ttl_too_long")["maximum_ms"], 150000, "maximum")
         check(not short.answered, "what is allowed still waits still")
         put(node, schedule, estimated_duration_ms=100000, max_ttl_ms=150000)
-        equal(problem(short.answer(), 422, "ttl_too_short")["minimum_ms"], 130000, "minimum")
+        release(node, schedule, token)
+        equal(short.answer().json["ttl_ms"], 130000, "a TTL that the new policy has lengthened")
 
 
 def test_a_key_that_waits_twice_is_one_grant():

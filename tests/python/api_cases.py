@@ -713,7 +713,7 @@ class Scheduler(Case):
         from baton_client.apscheduler import ThreadPoolExecutor
 
         api("PUT", f"/schedules/{self.name}", estimated_duration_ms=600000)
-        self.scheduler.add_executor(ThreadPoolExecutor(client, ttl=60), "short")
+        self.scheduler.add_executor(ThreadPoolExecutor(client, ttl=20), "short")
         with unittest.mock.patch("baton_client._triggers.zone_name", return_value="Mars/Olympus"), self.assertLogs("baton", "WARNING") as logs:
             names = self.overdue(coalesce=True, executor="short")
             self.assertEqual(self.events.get(timeout=60).retval, names[2])

@@ -56,7 +56,7 @@ def play(node):
     run(node, "rotate-certs", "host-b", "failed", occurrence="first")
     run(node, "rotate-certs", "host-c", "abandoned", occurrence="second")
     equal(node.acquire("cleanup", "host-c", 300).status, 201, "a lock that runs out")
-    equal(node.acquire("vacuum", "host-a", 3600000, occurrence="today").status, 201, "a long lock")
+    equal(node.acquire("vacuum", "host-a", 3600000, occurrence="vacuum-1").status, 201, "a long lock")
     equal(node.acquire("mirror", HOSTILE_HOLDER, 1800000, metadata={"pid": "<i>1</i>"}).status, 201, "a hostile lock")
     freeze = {"actor": "alice", "reason": HOSTILE_REASON, "ttl_ms": 7200000}
     equal(node.request("PUT", "/freezes/db-*", freeze).status, 200, "a freeze")

@@ -24,11 +24,9 @@ struct wanted {
 /* Builds the body of the acquire request. Returns NULL after printing an error. */
 static json_t *body_of(struct request *request, const struct wanted *wanted)
 {
-    if (!occurrence_check(wanted->occurrence)) {
-        return NULL;
-    }
     char instant[CLOCK_TEXT_BYTES];
     const char *occurrence = occurrence_expand(wanted->occurrence, instant);
+    occurrence = occurrence != NULL ? occurrence : wanted->occurrence; /* the service refuses an unknown keyword */
     /* The service takes a holder whose grant is not provisional for a script, which may outlive its lock. The field is
      * sent all the same, because the response then has the notes that `warn` prints. */
     json_t *body = json_pack("{s:s, s:s*, s:b}", "holder", baton_holder(request->client), "occurrence", occurrence,

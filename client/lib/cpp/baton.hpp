@@ -13,7 +13,7 @@
 //
 // One object may be used by many threads. A call doesn't wait for the requests of other threads.
 //
-// A lock lasts for the TTL that the caller passes, and is not renewed unless Options::renew is set.
+// A lock lasts for the caller's TTL or the policy's minimum, and is not renewed unless Options::renew is set.
 #ifndef BATON_HPP
 #define BATON_HPP
 

@@ -3,11 +3,9 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
 #include "baton.h"
 #include "lib/result.h"
-#include "shared/system/errors.h"
 #include "shared/time/datetime.h"
 #include "shared/time/duration.h"
 
@@ -44,63 +42,6 @@ const char *occurrence_expand(const char *wanted, char text[CLOCK_TEXT_BYTES])
     }
     clock_format(clock_wall_ms() / period->ms * period->ms, text);
     return text;
-}
-
-/* If `wanted` is a word such as "daily", returns the keyword or option that the user probably meant. Otherwise returns
- * NULL. */
-static const char *advice_for(const char *wanted)
-{
-    static const struct {
-        const char *word;
-        const char *advice;
-    } words[] = {
-        {"minute", "@minute"},
-        {"minutely", "@minute"},
-        {"hour", "@hour"},
-        {"hourly", "@hour"},
-        {"day", "@day"},
-        {"daily", "@day"},
-        {"today", "@day"},
-        {"date", "@day"},
-        {"night", "@day"},
-        {"nightly", "@day"},
-        {"midnight", "@day"},
-        {"firing", "@firing"},
-        {"now", "baton run --cron"},
-        {"week", "baton run --cron"},
-        {"weekly", "baton run --cron"},
-        {"month", "baton run --cron"},
-        {"monthly", "baton run --cron"},
-        {"year", "baton run --cron"},
-        {"yearly", "baton run --cron"},
-    };
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-        if (strcasecmp(wanted, words[i].word) == 0) {
-            return words[i].advice;
-        }
-    }
-    return NULL;
-}
-
-bool occurrence_check(const char *wanted)
-{
-    char instant[CLOCK_TEXT_BYTES];
-    if (wanted == NULL) {
-        return true;
-    }
-    if (occurrence_expand(wanted, instant) == NULL) {
-        command_complain("--occurrence %.100s: only @minute, @hour, @day and @firing may begin with @", wanted);
-    } else if (advice_for(wanted) != NULL) {
-        command_complain("--occurrence %s is a fixed name, so the job would run only once: did you mean %s?", wanted,
-                         advice_for(wanted));
-    } else if (strpbrk(wanted, "$`%") != NULL || strstr(wanted, "{{") != NULL) {
-        command_complain("--occurrence %.128s looks like a placeholder that wasn't expanded, so the job would run only "
-                         "once: give a name without $, `, %% and {{",
-                         wanted);
-    } else {
-        return true;
-    }
-    return false;
 }
 
 uint64_t occurrence_own_run_age_ms(const json_t *problem, const char *holder)

@@ -16,10 +16,6 @@ enum { OCCURRENCE_WARNING_BYTES = 512 };
  * Returns NULL for an unknown keyword. */
 const char *occurrence_expand(const char *wanted, char text[CLOCK_TEXT_BYTES]);
 
-/* Prints an error and returns false if `wanted` is an unknown keyword, a word such as "daily", or a placeholder such as
- * $DATE that was not expanded. As a fixed name, it would let the job run only once. NULL is valid. */
-bool occurrence_check(const char *wanted);
-
 /* `problem` is the body of a refused acquire. If the refusal is that the occurrence has already run, and `holder`
  * itself made that run, returns how long ago the run started. Otherwise returns 0. */
 uint64_t occurrence_own_run_age_ms(const json_t *problem, const char *holder);

@@ -55,6 +55,8 @@ import { el, table } from "./dom.js";
 /** @type {Record<string, string | undefined>} */
 const REASONS = {
     nobody_asked: "no host requested it",
+    ttl_too_short: "a host asked with too short a TTL",
+    ttl_too_long: "a host asked with too long a TTL",
     previous_running: "an earlier run still held the lock",
     frozen: "the job was paused",
     drained: "only drained hosts requested it",

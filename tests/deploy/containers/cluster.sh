@@ -259,7 +259,7 @@ release() {
 # Locks that are held and runs that ended in each way, beside the twenty of the race.
 locks_are_taken() {
     held_1=$(acquire held-1 host-a ', "metadata": {"pid": 42}') &&
-        held_2=$(acquire held-2 host-b ', "occurrence": "nightly"') &&
+        held_2=$(acquire held-2 host-b ', "occurrence": "migration-42"') &&
         token=$(acquire failed-1 host-a ', "occurrence": "x"') && release failed-1 "$token" 1 failed &&
         token=$(acquire abandoned-1 host-a ', "occurrence": "x"') && release abandoned-1 "$token" 2 abandoned &&
         newest=$token && state_of "http://127.0.0.1:7420" >"$mine/before" && [ "$(wc -l <"$mine/before")" -eq 24 ]

@@ -227,9 +227,8 @@ SCENARIO(only_a_job_without_an_agent_is_told_about_rejected_requests)
     http("PUT /schedules/upload/timetable {" EVERY_HOUR ", 'source': 'jobs.yaml:1'}"); /* as an agent declares it */
     advance_to("03:00:01");
     take("backup", MINUTE_MS, EVERY_HOUR);
-    http("PUT /schedules/backup {'estimated_duration_ms': 60000}");
     advance_to("04:00:01");
-    expect_int(ask("backup", MINUTE_MS, EVERY_HOUR), 422);
+    expect_int(ask("backup", MINUTE_MS, EVERY_HOUR ", 'timezone': 'Mars/Base'"), 400);
     advance_to("05:00:10");
     expect_contains(cause_of("backup"), "A rejected request");
     expect_contains(cause_of("backup"), "cron's mail, or send the host's request by hand");

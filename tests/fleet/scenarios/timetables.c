@@ -111,7 +111,7 @@ SCENARIO(check_warns_of_a_ttl_that_the_service_would_refuse)
     baton_ok("schedule set short --margin 15s");
     expect_lacks(errors_of(baton("%s", check)), "the ttl is");
     baton_ok("schedule set long --estimate 10m");
-    expect_contains(errors_of(baton("%s", check)), "job \"long\": the ttl is 10m, and the service demands 10m30s");
+    expect_lacks(errors_of(baton("%s", check)), "the ttl is"); /* the policy lengthens it */
     baton_ok("schedule set long --estimate 1m --max-ttl 5m");
     expect_contains(errors_of(baton("%s", check)), "job \"long\": the ttl is 10m, and the policy allows 5m");
     proxy_refuse("GET /schedules/", 503, "{}");

@@ -216,3 +216,22 @@ SCENARIO(hosts_get_time_to_ask_after_an_outage)
     expect_json(http("GET /status/lost"), "{'cause': {'code': 'service_down'}}");
     expect_text(state_at("04:02", "retried"), "new");
 }
+
+SCENARIO(a_refused_ttl_is_reported_with_its_host)
+{
+    run_at("03:00:01", "sync", EVERY_3H);
+    http("PUT /schedules/sync {'max_ttl_ms': 600000}");
+    advance_to("06:00:01");
+    expect_int(http_status(ACQUIRE, "sync", EVERY_3H), 422);
+    expect_text(state_at("06:15:05", "sync"), "failing");
+    expect_json(http("GET /status/sync"), "{'cause': {'code': 'ttl_too_long'}}");
+    expect_contains(cause_of("sync"), "a was refused with ttl_too_long");
+
+    node_kill(0);
+    node_start(0);
+    expect_text(state_at("09:00:05", "sync"), "failing");
+    expect_firing("sync", "06:00", "{'state': 'missed', 'reason': 'ttl_too_long'}");
+    expect_contains(cause_of("sync"), "a was refused with ttl_too_long");
+    expect_text(state_at("09:15:05", "sync"), "failing");
+    expect_contains(cause_of("sync"), "no host asked for it");
+}

@@ -92,7 +92,7 @@ describe("NestJS", () => {
     it("runs an interval at any phase, and with a TTL that the policy refuses", async () => {
         const name = newName();
         await api(`/schedules/${name}`, "PUT", { estimated_duration_ms: 300_000 });
-        assert.equal(await method(name, Interval(86_400_000), { windowMs: 1000, ttlMs: 40_000 }, () => ttlOf(name)).run(), 330_000);
+        assert.equal(await method(name, Interval(86_400_000), { windowMs: 1000, ttlMs: 20_000 }, () => ttlOf(name)).run(), 330_000);
     });
 
     it("keeps eachHost for a job without a timetable", async () => {

@@ -400,7 +400,7 @@ class Locks
         }
         Lines lines = *std::exchange(deferred(), std::nullopt);
         if (isHeld && static_cast<std::int64_t>(request.ttl_ms) != plan.ttlMs) {
-            lines.emplace_back(BATON_WARNING, subject + "using a TTL of " + std::to_string(request.ttl_ms) +
+            lines.emplace_back(BATON_WARNING, subject + "asked for a TTL of " + std::to_string(request.ttl_ms) +
                                                   " ms instead of " + std::to_string(plan.ttlMs) + " ms");
         }
         if (isHeld && !plan.cron.empty() && zone_.empty()) {
