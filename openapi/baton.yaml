@@ -1257,6 +1257,7 @@ paths:
         | A stop | Any reason but `skipped` |
         | A skip in a release | Any reason but `could_not_start`, `declined` and `service_down` |
         | A skip in an acquire, a drained host's request, an outage, a freeze at the planned time | Only `nobody_asked` |
+        | An acquire that gets `ttl_too_short` or `ttl_too_long` | Only `nobody_asked`, and only when the firing is missed |
 
         A declined or skipped firing stays open until its window ends, so another host may still run it. The exception is a
         trigger that a member of a rolling job skips.
@@ -4840,6 +4841,12 @@ components:
         - **Any other string** of 1 to 128 bytes of printable ASCII without spaces, compared byte by byte. It must not begin
           with `@`.
 
+        A string that was meant to change would let the job run only once, so these get 400:
+
+        - The words `minute`, `minutely`, `hour`, `hourly`, `day`, `daily`, `today`, `date`, `night`, `nightly`, `midnight`,
+          `week`, `weekly`, `month`, `monthly`, `year`, `yearly`, `firing` and `now`, in upper or lower case.
+        - A string with `$`, a backtick, `{{`, or `%` before a letter.
+
         The cluster remembers a schedule's last 64 occurrences. A forgotten string can run again, but an instant cannot: every
         instant up to the newest forgotten one counts as done (`below_floor`). Instants over 60 s in the future are kept
         separately, and never make an earlier one count as done.
@@ -5165,7 +5172,9 @@ components:
             above 0; it then defaults to the minimum.
 
             The minimum is that estimate plus the policy's `safety_margin_ms` (30 s by default), so that a normal run never
-            outlives its lock. The maximum is the policy's `max_ttl_ms` (7 days by default).
+            outlives its lock. A shorter TTL is lengthened to the minimum if it covers the request's own estimate plus 30 s, or plus
+            the policy's margin if that is less. The response has the granted `ttl_ms`. The maximum is the policy's `max_ttl_ms`
+            (7 days by default).
           type: [integer, "null"]
           format: int64
           minimum: 1
@@ -5437,7 +5446,8 @@ components:
         ttl_ms: &renew_ttl
           description: >-
             How long the lock lasts from now, by default the grant's current TTL. The minimum is what remains of the grant's
-            estimate, plus its safety margin. The maximum is the one that applied when the lock was granted.
+            estimate, plus its safety margin. A TTL that is too short only because of the policy is lengthened to that minimum, as in
+            an acquire. The maximum is the one that applied when the lock was granted.
           type: [integer, "null"]
           format: int64
           minimum: 1
@@ -6786,7 +6796,7 @@ components:
           enum:
             [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped, unverified,
              nobody_asked, previous_running, frozen, group_full, cooling_down, could_not_start, service_down, drained,
-             halted, declined, skipped, hosts_busy, dependency, cancelled, stage, rebooting, null]
+             halted, declined, skipped, hosts_busy, dependency, cancelled, stage, rebooting, ttl_too_short, ttl_too_long, null]
         attempts:
           description: The number of attempts started.
           type: integer
