@@ -254,7 +254,7 @@ def test_an_acquire_declares_a_timetable_and_is_never_stopped_by_it():
         equal(status(cron=cron, replace=False), ("differs", True, ["b"]), "an agent keeps the settings that are there")
         equal(status(cron=cron, timezone="Mars/Olympus")[:2], ("invalid", True), "a zone that the server lacks")
         equal(timetable(other, schedule).json["cron"], cron, "unchanged so far")
-        equal(status(every_ms=HOUR_MS), ("declared", False, ["a"]), "baton run replaces it")
+        equal(status(every_ms=HOUR_MS, replace=False), ("declared", False, []), "other times come into force all the same")
         declare(node, schedule, cron=cron, enforced=True)
         equal(status(every_ms=HOUR_MS)[:2], ("enforced", True), "an enforced one")
         equal(timetable(other, schedule).json["cron"], cron, "it stays")
