@@ -1,4 +1,4 @@
-set(subjects acks advice backlog broken_files calendar causes clocks conditions disks drains edits history host_report hosts legacy_ids load lost_turns maintenance majority morning nodes notifier notifier_reads obstacles outages outdated overlap parent_advice parents pause_ends planned_pauses problems reboot_firings reboot_wait removals reports restarts restores rolling rounds run script_mistakes script_overruns scripts stages standby status stop timetables triggers turns unasked warnings windows)
+set(subjects acks advice backlog broken_files calendar causes clocks conditions disagreements disks drains edits history host_report hosts legacy_ids load lost_turns maintenance majority morning nodes notifier notifier_reads obstacles outages overlap parent_advice parents pause_ends planned_pauses problems random_moves reboot_firings reboot_wait removals reports restarts restores rolling rounds run script_mistakes script_overruns scripts stages standby status stop timetables triggers turns unasked warnings windows)
 list(TRANSFORM subjects APPEND .c OUTPUT_VARIABLE sources)
 
 add_executable(test_fleet_scenarios ${sources} harness/agents.c harness/commands.c harness/expect.c harness/main.c harness/processes.c
@@ -12,12 +12,14 @@ endif()
 
 # Together the scenarios need minutes of CPU. So that `tests/run.sh` stays under 7 minutes, it has only these subjects, and
 # `tests/run.sh extra` has the others.
-set(short_subjects causes lost_turns maintenance notifier_reads outages outdated run script_mistakes scripts standby stop warnings)
+set(short_subjects causes disagreements lost_turns maintenance notifier_reads outages run script_mistakes scripts standby stop warnings)
+
+set(options_of_random_moves --seeds 25)
 
 foreach(subject IN LISTS subjects)
     set(labels long)
     if(subject IN_LIST short_subjects)
         set(labels "")
     endif()
-    baton_add_test(fleet_scenarios_${subject} COMMAND test_fleet_scenarios ${subject}. LABELS ${labels})
+    baton_add_test(fleet_scenarios_${subject} COMMAND test_fleet_scenarios ${options_of_${subject}} ${subject}. LABELS ${labels})
 endforeach()

@@ -26,6 +26,7 @@
 /* ---- main.c ---- */
 
 void scenario_add(const char *file, const char *name, int nodes, void (*run)(void));
+uint64_t scenario_seed(void); /* for a scenario that draws its own steps */
 
 #define SCENARIO_WITH_NODES(name, nodes)                                                                               \
     static void name(void);                                                                                            \

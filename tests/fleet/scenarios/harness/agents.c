@@ -6,7 +6,7 @@
 /* An absolute path that is the same in every run. */
 #define WORKING_DIRECTORY "/proc/self/cwd/"
 
-enum { AGENTS_MAX = 32 };
+enum { AGENTS_MAX = 128 };
 
 static struct agent agents[AGENTS_MAX];
 static int agent_count;

@@ -2,6 +2,7 @@
 #include <fcntl.h>
 #include <ftw.h>
 #include <getopt.h>
+#include <inttypes.h>
 #include <setjmp.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -28,7 +29,8 @@ enum {
 static const char usage[] = "usage: test_fleet_scenarios [OPTION...] [NAME...]\n"
                             "  NAME        only the scenarios whose names (FILE.FUNCTION) contain one of these\n"
                             "  --verbose   print the whole log of all processes, nodes and commands\n"
-                            "  --seed N    other random delays (1)\n";
+                            "  --seed N    other random delays and histories (1)\n"
+                            "  --seeds N   play each scenario with N seeds, from --seed on (1)\n";
 
 struct scenario {
     const char *name;
@@ -39,10 +41,12 @@ struct scenario {
 static struct {
     struct scenario scenarios[SCENARIOS_MAX];
     size_t count;
-    uint64_t seed;
+    uint64_t first_seed;
+    uint64_t seeds;
+    uint64_t seed; /* the one that is being played */
     bool is_verbose;
     bool has_failed;
-} runner = {.seed = 1};
+} runner = {.first_seed = 1, .seeds = 1};
 
 void scenario_add(const char *file, const char *name, int nodes, void (*run)(void))
 {
@@ -53,6 +57,11 @@ void scenario_add(const char *file, const char *name, int nodes, void (*run)(voi
 }
 
 /* ---- in the scenario's process ---- */
+
+uint64_t scenario_seed(void)
+{
+    return runner.seed;
+}
 
 void scenario_fail(struct place place, const char *text, ...)
 {
@@ -124,7 +133,8 @@ static int path_remove(const char *path, const struct stat *status, int kind, st
     return remove(path);
 }
 
-static void scenario_test(void **state)
+/* Plays the scenario in a child process, and returns its wait status. */
+static int scenario_fork(const struct scenario *scenario)
 {
     const char *top = getenv("TMPDIR");
     char directory[256];
@@ -133,14 +143,24 @@ static void scenario_test(void **state)
     CHECK(mkdtemp(directory) != NULL && fflush(NULL) == 0);
     pid_t pid = fork();
     if (pid == 0) {
-        scenario_play(*state, directory);
+        scenario_play(scenario, directory);
     }
     CHECK(pid > 0 && waitpid(pid, &wait_status, 0) == pid);
     if (wait_status != 0) {
         log_print_end(directory);
+        (void)fprintf(stderr, "To repeat it: test_fleet_scenarios --seed %" PRIu64 " %s\n", runner.seed,
+                      scenario->name);
     }
     CHECK(nftw(directory, path_remove, 8, FTW_DEPTH | FTW_PHYS) == 0);
-    assert_int_equal(wait_status, 0);
+    return wait_status;
+}
+
+static void scenario_test(void **state)
+{
+    for (uint64_t i = 0; i < runner.seeds; i++) {
+        runner.seed = runner.first_seed + i;
+        assert_int_equal(scenario_fork(*state), 0);
+    }
 }
 
 static bool is_selected(const char *name, char *const *parts)
@@ -154,16 +174,18 @@ static bool is_selected(const char *name, char *const *parts)
 
 static bool options_parse(int argc, char **argv)
 {
-    static const struct option names[] = {{"verbose", 0, NULL, 'v'}, {"seed", 1, NULL, 's'}, {NULL, 0, NULL, 0}};
+    static const struct option names[] = {
+        {"verbose", 0, NULL, 'v'}, {"seed", 1, NULL, 's'}, {"seeds", 1, NULL, 'n'}, {NULL, 0, NULL, 0}};
     for (int letter; (letter = getopt_long(argc, argv, "", names, NULL)) != -1;) {
         char *end = NULL;
         runner.is_verbose = runner.is_verbose || letter == 'v';
-        runner.seed = letter == 's' ? strtoull(optarg, &end, 10) : runner.seed;
+        runner.first_seed = letter == 's' ? strtoull(optarg, &end, 10) : runner.first_seed;
+        runner.seeds = letter == 'n' ? strtoull(optarg, &end, 10) : runner.seeds;
         if (letter == '?' || (end != NULL && (end == optarg || *end != 0))) {
             return false;
         }
     }
-    return true;
+    return runner.seeds > 0;
 }
 
 int main(int argc, char **argv)

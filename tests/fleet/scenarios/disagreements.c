@@ -1,0 +1,413 @@
+/* A job's hosts disagree about its time: who runs it, who is refused, and what status says. random_moves.c has random
+ * histories. */
+#include <sys/param.h>
+
+#include "scenario.h"
+
+#define AT_1            "'cron': '0 1 * * *'"
+#define AT_3            "'cron': '0 3 * * *'"
+#define AT_5            "'cron': '0 5 * * *'"
+#define HOURLY          "'cron': '0 * * * *'"
+#define AT_MINUTE(list) "'cron': '" list " * * * *'"
+#define JOB(cron)       "jobs: [{job: job, cron: '" cron "', shell: work 1m}]"
+
+#define DISAGREEMENT "{'state': 'failing', 'cause': {'code': 'timetable_outdated', 'holder': null}}"
+
+/* Requests the current firing as a script does. Returns the request's status. */
+static unsigned ask(const char *holder, const char *timetable)
+{
+    return http_status(
+        "POST /locks/job {'holder': '%s', 'ttl_ms': 3600000, 'occurrence': '@firing', 'timetable': {%s}}", holder,
+        timetable);
+}
+
+static void release(const char *outcome)
+{
+    const json_t *grant = json_array_get(json_object_get(lock_of("job"), "holders"), 0);
+    peer_release("job", json_integer_value(json_object_get(grant, "token")), outcome);
+}
+
+/* Asks a second after `time`, and reports a success if the firing is granted. */
+static unsigned run_at(const char *time, const char *holder, const char *timetable)
+{
+    advance_by(MAX(time_ms(time) + SECOND_MS - os_now_ms(), 0));
+    unsigned status = ask(holder, timetable);
+    if (status == 201) {
+        release("succeeded");
+    }
+    return status;
+}
+
+static const struct process *baton_run_at(const char *time, const char *holder, const char *cron)
+{
+    advance_to(time);
+    return process_wait(baton_start(holder, "run job --cron '%s' --timezone UTC -- work 1s", cron), MINUTE_MS);
+}
+
+static const char *cause(const char *key)
+{
+    return json_text(json_object_get(http("GET /status/job"), "cause"), key);
+}
+
+/* Host a has minute 0 and host b minute 10, and both have run the job in the first hour. */
+static void double_first_hour(void)
+{
+    expect_int(run_at("03:00", "a", HOURLY), 201);
+    expect_int(run_at("03:10", "b", AT_MINUTE("10")), 201);
+}
+
+/* Goes on until b is first refused. */
+static void disagree_until_0410(void)
+{
+    double_first_hour();
+    expect_int(run_at("04:00", "a", HOURLY), 201);
+    expect_json(http("GET /status/job"), "{'state': 'ok'}");
+    expect_int(run_at("04:10", "b", AT_MINUTE("10")), 422);
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+}
+
+/* ---- notes ---- */
+
+SCENARIO(the_note_names_the_hosts_with_the_old_time_even_if_they_are_the_majority)
+{
+    struct agent *moved = agent_start("a", JOB("0 3 * * *"));
+    agent_start("b", JOB("0 3 * * *"));
+    agent_start("c", JOB("0 3 * * *"));
+    advance_to("03:10");
+    agent_reload(moved, JOB("0 5 * * *"));
+    advance_by(MINUTE_MS);
+    expect_json(http("GET /status/job"), "{'notes': [{'code': 'timetables_differ', 'hosts': ['b', 'c']}]}");
+}
+
+SCENARIO(the_note_says_so_if_a_differing_declaration_names_no_host)
+{
+    expect_int(run_at("03:00", "a", AT_3), 201);
+    baton_ok("schedule set job --cron '0 5 * * *' --timezone UTC");
+    expect_int(run_at("03:00+1d", "a", AT_3), 201);
+    expect_contains(baton_ok("status job"), "constraint that was declared without a host differs");
+}
+
+/* ---- whoever is due first runs the job ---- */
+
+SCENARIO_WITH_NODES(the_later_time_is_refused_whatever_its_hosts_are_called_and_changes_nothing, 3)
+{
+    disagree_until_0410();
+    expect_int(run_at("04:10", "a", AT_MINUTE("10")), 422);
+    expect_json(timetable_of("job"), "{" HOURLY "}");
+    node_kill(cluster_leader());
+    expect_int(run_at("05:00", "c", HOURLY), 201);
+    expect_int(run_at("05:10", "d", AT_MINUTE("10")), 422); /* the refused request at 04:10 counts as asking */
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+}
+
+SCENARIO(baton_run_is_told_who_ran_the_job_and_when)
+{
+    double_first_hour();
+    expect_int(run_at("04:00", "early-bird", HOURLY), 201);
+    const struct process *refused = baton_run_at("04:10", "b", "10 * * * *");
+    expect_int(refused->exit_code, 64);
+    expect_contains(errors_of(refused), "early-bird");
+    expect_contains(errors_of(refused), "04:00");
+    expect_no_runs();
+}
+
+SCENARIO(a_run_that_is_under_way_refuses_the_later_time_until_it_fails)
+{
+    double_first_hour();
+    advance_to("04:00:01");
+    expect_int(ask("a", HOURLY), 201);
+    expect_int(run_at("04:10", "b", AT_MINUTE("10")), 422);
+    release("failed");
+    expect_int(run_at("04:10", "b", AT_MINUTE("10")), 201);
+    expect_json(timetable_of("job"), "{" AT_MINUTE("10") "}");
+}
+
+SCENARIO(the_later_time_runs_the_job_when_the_earlier_one_is_drained_or_gone)
+{
+    disagree_until_0410();
+    baton_ok("drain a --for 1h");
+    expect_int(run_at("05:00", "a", HOURLY), 409);
+    expect_int(run_at("05:10", "b", AT_MINUTE("10")), 201);
+    expect_int(run_at("06:00", "a", HOURLY), 201);
+    expect_int(run_at("06:10", "b", AT_MINUTE("10")), 201); /* 05:00 was not granted */
+    expect_int(run_at("07:00", "a", HOURLY), 201);
+    expect_int(run_at("07:10", "b", AT_MINUTE("10")), 422);
+    expect_int(run_at("08:10", "b", AT_MINUTE("10")), 201);
+}
+
+SCENARIO(one_run_of_a_stray_refuses_nobody)
+{
+    expect_int(run_at("03:10", "b", AT_MINUTE("10")), 201);
+    expect_int(run_at("04:00", "stray", HOURLY), 201);
+    expect_int(run_at("04:10", "b", AT_MINUTE("10")), 201);
+    expect_int(run_at("05:10", "b", AT_MINUTE("10")), 201);
+    expect_json(http("GET /status/job"), "{'state': 'ok'}");
+}
+
+SCENARIO(a_time_that_nobody_asked_for_in_the_last_period_is_a_move)
+{
+    disagree_until_0410();
+    expect_int(run_at("05:00", "a", HOURLY), 201);
+    expect_int(run_at("06:00", "a", HOURLY), 201);
+    expect_int(run_at("06:10", "b", AT_MINUTE("10")), 201);
+    expect_json(timetable_of("job"), "{" AT_MINUTE("10") "}");
+}
+
+SCENARIO(half_a_period_after_a_run_is_refused)
+{
+    expect_int(run_at("03:00", "a", HOURLY), 201);
+    expect_int(run_at("03:30", "b", AT_MINUTE("30")), 201);
+    expect_int(run_at("04:00", "a", HOURLY), 201);
+    expect_int(run_at("04:30", "b", AT_MINUTE("30")), 422);
+}
+
+SCENARIO(more_than_half_a_period_after_a_run_is_due_first)
+{
+    expect_int(run_at("03:00", "a", HOURLY), 201);
+    expect_int(run_at("03:31", "b", AT_MINUTE("31")), 201);
+    expect_int(run_at("04:00", "a", HOURLY), 201);
+    expect_int(run_at("04:31", "b", AT_MINUTE("31")), 201);
+    expect_int(run_at("05:00", "a", HOURLY), 422);
+}
+
+SCENARIO(the_period_is_no_longer_than_the_gap_in_the_requests_own_timetable)
+{
+    expect_int(run_at("03:00", "a", HOURLY), 201);
+    expect_int(run_at("03:50", "b", AT_MINUTE("20,50")), 201);
+    expect_int(run_at("04:00", "a", HOURLY), 201);
+    expect_int(run_at("04:20", "b", AT_MINUTE("20,50")), 201);
+}
+
+SCENARIO(the_period_is_no_longer_than_the_gap_in_the_timetable_in_force)
+{
+    expect_int(run_at("03:20", "b", AT_MINUTE("20")), 201);
+    expect_int(run_at("03:30", "a", AT_MINUTE("0,30")), 201);
+    expect_int(run_at("04:00", "a", AT_MINUTE("0,30")), 201);
+    expect_int(run_at("04:20", "b", AT_MINUTE("20")), 201);
+}
+
+SCENARIO(a_firing_that_both_timetables_have_is_never_refused)
+{
+    expect_int(run_at("03:00", "a", HOURLY), 201);
+    expect_int(run_at("03:10", "b", AT_MINUTE("0,10")), 201);
+    expect_int(run_at("04:00", "a", HOURLY), 201);
+    expect_int(run_at("05:00", "b", AT_MINUTE("0,10")), 201);
+    expect_int(run_at("05:00", "a", HOURLY), 409);
+}
+
+SCENARIO(an_acquire_brings_its_times_into_force_even_without_replace_but_a_put_does_not)
+{
+    expect_int(run_at("03:00", "a", HOURLY), 201);
+    http("PUT /schedules/job/timetable {'holder': 'b', " AT_MINUTE("10") ", 'replace': false}");
+    expect_json(timetable_of("job"), "{" HOURLY "}");
+    expect_int(run_at("03:10", "b", AT_MINUTE("10") ", 'replace': false"), 201);
+    expect_json(timetable_of("job"), "{" AT_MINUTE("10") "}");
+}
+
+SCENARIO(a_refused_host_can_put_its_timetable)
+{
+    disagree_until_0410();
+    http("PUT /schedules/job/timetable {'holder': 'b', " AT_MINUTE("10") "}");
+    expect_json(timetable_of("job"), "{" AT_MINUTE("10") "}");
+}
+
+SCENARIO(a_refused_host_gets_a_trigger)
+{
+    disagree_until_0410();
+    const char *trigger = trigger_job("job");
+    expect_int(run_at("04:11", "b", AT_MINUTE("10")), 201);
+    expect_firing("job", trigger, "{'state': 'succeeded'}");
+}
+
+SCENARIO(a_script_that_sleeps_first_gets_the_first_firing_of_its_new_time)
+{
+    expect_int(run_at("03:40", "a", AT_3), 201);
+    expect_int(run_at("01:40+1d", "a", AT_1), 201);
+    expect_int(run_at("01:40+1d", "b", AT_1), 409);
+    expect_firing("job", "01:00+1d", "{'state': 'succeeded'}");
+    expect_int(run_at("01:40+1d", "a", "'cron': '50 0 * * *'"), 409); /* the job has run since */
+}
+
+SCENARIO(the_turns_of_a_rolling_job_run_at_each_hosts_own_time)
+{
+    agent_start("a", "jobs: [{job: job, hosts: each, cron: '0 * * * *', shell: work 1m}]");
+    agent_start("b", "jobs: [{job: job, hosts: each, cron: '10 * * * *', shell: work 1m}]");
+    advance_to("05:15");
+    expect_int(execution_count("work"), 6);
+}
+
+/* ---- an enforced timetable ---- */
+
+SCENARIO(an_enforced_timetable_refuses_other_times_unless_its_last_firing_was_not_granted)
+{
+    baton_ok("schedule set job --cron '10 * * * *' --timezone UTC --enforced");
+    expect_int(baton_run_at("03:00", "old", "0 * * * *")->exit_code, 64);
+    expect_int(baton_run_at("03:10", "new", "10 * * * *")->exit_code, 0);
+    expect_int(baton_run_at("04:00", "old", "0 * * * *")->exit_code, 64);
+    expect_int(baton_run_at("05:00", "old", "0 * * * *")->exit_code, 0); /* nobody asked at 04:10 */
+    expect_int(baton_run_at("05:10", "new", "10 * * * *")->exit_code, 0);
+    expect_int(baton_run_at("06:00", "old", "0 * * * *")->exit_code, 64);
+    expect_runs("job 03:10 on new at 03:10", "job 05:00 on old at 05:00", "job 05:10 on new at 05:10");
+    expect_json(timetable_of("job"), "{" AT_MINUTE("10") ", 'enforced': true}");
+}
+
+SCENARIO(enforcing_the_later_time_stops_an_agent_that_is_due_first)
+{
+    agent_start("old", JOB("0 * * * *"));
+    agent_start("new", JOB("10 * * * *"));
+    advance_to("03:20");
+    baton_ok("schedule set job --cron '10 * * * *' --timezone UTC --enforced");
+    advance_to("05:20");
+    expect_runs("job 03:00 on old at 03:00", "job 03:10 on new at 03:10", "job 04:10 on new at 04:10",
+                "job 05:10 on new at 05:10");
+}
+
+SCENARIO(an_enforced_timetable_grants_the_firings_that_other_times_share_with_it)
+{
+    baton_ok("schedule set job --cron '0 * * * *' --timezone UTC --enforced");
+    agent_start("a", JOB("0,30 * * * *"));
+    advance_to("04:40");
+    expect_runs("job 03:00 on a at 03:00", "job 04:00 on a at 04:00");
+}
+
+/* ---- the problem ---- */
+
+SCENARIO(the_problem_names_both_times_and_outlasts_a_change_of_the_timetable)
+{
+    disagree_until_0410();
+    expect_contains(cause("text"), "'0 * * * *'");
+    expect_contains(cause("text"), "'10 * * * *'");
+    expect_contains(output_of(baton("status job")), "--enforced");
+    baton_ok("schedule set job --cron '10 * * * *' --timezone UTC");
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+    baton_ok("schedule set job --cron '40 * * * *' --timezone UTC");
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+}
+
+SCENARIO(the_problem_ends_when_one_side_stays_silent)
+{
+    disagree_until_0410();
+    expect_int(run_at("05:00", "a", HOURLY), 201);
+    advance_to("05:09:59");
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+    advance_to("05:13");
+    expect_json(http("GET /status/job"), "{'state': 'ok'}");
+}
+
+SCENARIO(the_problem_ends_when_all_hosts_of_one_side_have_withdrawn)
+{
+    disagree_until_0410();
+    expect_int(run_at("04:10", "c", AT_MINUTE("10")), 422);
+    http("DELETE /schedules/job/timetable?holder=b");
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+    http("DELETE /schedules/job/timetable?holder=c");
+    expect_json(http("GET /status/job"), "{'state': 'ok'}");
+}
+
+SCENARIO(the_problem_ends_when_all_hosts_of_one_side_declare_the_other_times)
+{
+    agent_start("a", JOB("0 * * * *"));
+    struct agent *b = agent_start("b", JOB("10 * * * *"));
+    struct agent *c = agent_start("c", JOB("10 * * * *"));
+    advance_to("04:15");
+    expect_int(count_of(log_of(b), "level=error"), 1);
+    agent_reload(b, JOB("0 * * * *"));
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+    agent_reload(c, JOB("0 * * * *"));
+    expect_json(http("GET /status/job"), "{'state': 'ok'}");
+}
+
+SCENARIO(an_hourly_and_a_daily_line_are_a_problem_although_nobody_is_refused)
+{
+    for (int hour = 3; hour <= 28; hour++) {
+        const char *time = format("%02d:00%s", hour % 24, hour < 24 ? "" : "+1d");
+        expect_int(run_at(time, format("hourly-%d", hour), HOURLY), 201);
+        if (hour % 24 == 3) {
+            expect_int(run_at(time, format("daily-%d", hour), AT_3), 409);
+        }
+        expect_json(http("GET /status/job"), hour < 27 ? "{'state': 'ok'}" : DISAGREEMENT);
+    }
+}
+
+SCENARIO(two_spellings_of_the_same_times_are_no_problem)
+{
+    for (int hour = 3; hour <= 6; hour++) {
+        expect_int(run_at(format("%02d:00", hour), "a", HOURLY), 201);
+        expect_int(run_at(format("%02d:00", hour), "b", "'cron': '0 0-23 * * *'"), 409);
+        expect_json(http("GET /status/job"), "{'state': 'ok'}");
+    }
+}
+
+static void run_named_after_day(void)
+{
+    peer_release("job", peer_acquire("job", "'occurrence': '@day'"), "succeeded");
+}
+
+SCENARIO(a_host_that_names_its_firings_in_another_way_is_a_problem_in_the_second_period)
+{
+    expect_int(run_at("03:00", "a", AT_3), 201);
+    run_named_after_day();
+    expect_json(http("GET /status/job"), "{'state': 'ok'}");
+    expect_int(run_at("03:00+1d", "a", AT_3), 201);
+    run_named_after_day();
+    expect_json(http("GET /status/job"), "{'state': 'failing', 'cause': {'code': 'runs_twice'}}");
+    expect_int(run_at("03:00+2d", "a", AT_3), 201);
+    expect_int(run_at("03:00+3d", "a", AT_3), 201);
+    expect_json(http("GET /status/job"), "{'state': 'ok'}");
+}
+
+/* ---- agents ---- */
+
+SCENARIO(a_job_moves_from_hourly_to_daily_while_an_old_agent_asks_once_more_and_dies)
+{
+    struct agent *moved = agent_start("moved", JOB("0 * * * *"));
+    struct agent *old = agent_start("old", JOB("0 * * * *"));
+    advance_to("04:30");
+    agent_reload(moved, JOB("20 7 * * *"));
+    advance_to("05:10");
+    agent_kill(old);
+    advance_to("07:25");
+    expect_json(timetable_of("job"), "{'cron': '20 7 * * *'}");
+    expect_json(http("GET /status/job"), "{'state': 'ok'}");
+    advance_to("07:25+1d");
+    expect_runs("job 03:00 on any at 03:00", "job 04:00 on any at 04:00", "job 05:00 on old at 05:00",
+                "job 07:20 on moved at 07:20", "job 07:20+1d on moved at 07:20+1d");
+    expect_json(http("GET /status/job"), "{'state': 'ok'}");
+}
+
+static void retry_after_schedule_set(const char *option)
+{
+    const char *yaml = "jobs: [{job: job, " NIGHTLY ", attempts: 2, shell: task}]";
+    program_install("a", "task", 10 * MINUTE_MS, 3);
+    program_install("b", "task", MINUTE_MS, 0);
+    agent_start("a", yaml);
+    advance_to("03:00:10");
+    agent_start("b", yaml);
+    advance_to("03:09:50");
+    baton_ok("schedule set job --cron '0 5 * * *' --timezone UTC --attempts 2 %s", option);
+    advance_to("03:15");
+    expect_firing("job", "03:00", "{'state': 'succeeded', 'attempts': 2}");
+    expect_int(execution_count("task"), 2);
+    expect_json(timetable_of("job"), "{" AT_5 "}");
+}
+
+SCENARIO(a_standby_retries_just_after_a_move_and_does_not_undo_it)
+{
+    retry_after_schedule_set("");
+}
+
+SCENARIO(a_standby_retries_just_after_an_enforced_move)
+{
+    retry_after_schedule_set("--enforced");
+}
+
+SCENARIO(of_three_timetables_the_first_runs_the_job)
+{
+    agent_start("a", JOB("0 * * * *"));
+    agent_start("b", JOB("10 * * * *"));
+    agent_start("c", JOB("20 * * * *"));
+    advance_to("06:25");
+    expect_runs("job 03:00 on a at 03:00", "job 03:10 on b at 03:10", "job 03:20 on c at 03:20",
+                "job 04:00 on a at 04:00", "job 05:00 on a at 05:00", "job 06:00 on a at 06:00");
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+}
