@@ -184,10 +184,8 @@ static void refresh_firing(struct replica *replica, struct replica_wall_time now
             resolve_instant(replica, now, &plan, acquire);
         }
     }
-    uint32_t version = feature_version_in_force(replica);
-    bool is_stray = facts->hash != 0 && facts->gap.hash == facts->hash;
-    facts->stray_s = is_stray && version >= RULES_VERSION_OUTDATED_HOSTS ? facts->own.instant_s : 0;
-    if (facts->hash == 0 || version < RULES_VERSION_SIDES) {
+    facts->stray_s = facts->hash != 0 && facts->gap.hash == facts->hash ? facts->own.instant_s : 0;
+    if (facts->hash == 0 || feature_version_in_force(replica) < RULES_VERSION_SIDES) {
         facts->own = (struct own_firing){0};
         facts->gap = (struct firing_gap){0};
     }
