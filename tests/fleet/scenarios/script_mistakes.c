@@ -228,7 +228,7 @@ SCENARIO(only_a_job_without_an_agent_is_told_about_rejected_requests)
     advance_to("03:00:01");
     take("backup", MINUTE_MS, EVERY_HOUR);
     advance_to("04:00:01");
-    expect_int(ask("backup", MINUTE_MS, EVERY_HOUR ", 'timezone': 'Mars/Base'"), 400);
+    expect_int(ask("backup", MINUTE_MS, EVERY_HOUR ", 'max_attempts': 0"), 400);
     advance_to("05:00:10");
     expect_contains(cause_of("backup"), "A rejected request");
     expect_contains(cause_of("backup"), "cron's mail, or send the host's request by hand");
