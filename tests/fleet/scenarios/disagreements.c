@@ -251,6 +251,15 @@ SCENARIO(an_enforced_timetable_refuses_other_times_unless_its_last_firing_was_no
     expect_json(timetable_of("job"), "{" AT_MINUTE("10") ", 'enforced': true}");
 }
 
+SCENARIO(a_job_whose_hosts_all_ignore_the_enforced_timetable_keeps_running)
+{
+    baton_ok("schedule set job --cron '58 2 * * *' --timezone UTC --enforced");
+    advance_to("02:59:30");
+    agent_start("a", "jobs: [{job: job, cron: '* * * * *', shell: work 1s}]");
+    advance_to("08:00:30"); /* more runs than the ledger keeps */
+    expect_int(execution_count("work"), 302);
+}
+
 SCENARIO(enforcing_the_later_time_stops_an_agent_that_is_due_first)
 {
     agent_start("old", JOB("0 * * * *"));
