@@ -17,7 +17,7 @@
 #include "base/slice.h"
 #include "core/model/command.h"
 
-#define ENTRY_MEMORY_FACTOR 160u
+#define ENTRY_MEMORY_FACTOR 192u
 
 struct entry {
     uint8_t run_id[16]; /* identifies the leader's process that proposed the entry */
