@@ -6,11 +6,11 @@ add_library(contract_model STATIC contract_model.c contract_model_acquire.c cont
                                   contract_model_instant.c contract_model_ledger.c contract_model_members.c
                                   contract_model_parents.c contract_model_turns.c contract_model_verbs.c
                                   contract_model_halts.c contract_model_phases.c contract_model_reboots.c contract_model_rollout.c contract_model_stages.c
-                                  contract_model_restores.c contract_model_tick.c contract_model_timetable.c contract_model_views.c)
+                                  contract_model_restores.c contract_model_sides.c contract_model_tick.c contract_model_timetable.c contract_model_views.c)
 
 add_library(contract_driver STATIC contract_show.c contract_show_firings.c contract_shown.c contract_shown_step.c
                                    contract_core.c contract_core_command.c contract_core_firings.c contract_core_look.c
-                                   contract_core_show.c contract_draw.c contract_draw_firings.c
+                                   contract_core_show.c contract_draw.c contract_draw_dispute.c contract_draw_firings.c
                                    contract_core_fleet.c contract_draw_fleet.c contract_show_fleet.c
                                    contract_core_rolling.c contract_draw_rolling.c contract_show_rolling.c contract_promise.c
                                    contract_draw_rounds.c contract_run.c contract_shrink.c contract_tally.c)

@@ -71,7 +71,9 @@ static struct firing_facts make_facts(const struct contract_facts *facts)
                                  .previous_s = facts->previous_s,
                                  .next_s = facts->next_s,
                                  .stray_s = facts->stray_s,
-                                 .local_s = facts->local_s};
+                                 .local_s = facts->local_s,
+                                 .own = {facts->own.previous_s, facts->own.instant_s, facts->own.next_s},
+                                 .gap = {facts->gap.rule, facts->gap.earlier_s, facts->gap.start_s, facts->gap.end_s}};
 }
 
 static struct run_report make_report(const struct contract_report *from)

@@ -163,15 +163,18 @@ void core_list_timetables(struct lock_table *table, struct slice prefix, struct 
 
 struct contract_facts core_facts(const struct firing_facts *facts)
 {
-    return (struct contract_facts){.declared_rule = facts->declared_hash,
-                                   .declared_next_s = facts->declared_next_s,
-                                   .rule = facts->hash,
-                                   .instant_s = facts->instant_s,
-                                   .is_planned = facts->is_planned,
-                                   .previous_s = facts->previous_s,
-                                   .next_s = facts->next_s,
-                                   .stray_s = facts->stray_s,
-                                   .local_s = facts->local_s};
+    return (struct contract_facts){
+        .declared_rule = facts->declared_hash,
+        .declared_next_s = facts->declared_next_s,
+        .rule = facts->hash,
+        .instant_s = facts->instant_s,
+        .is_planned = facts->is_planned,
+        .previous_s = facts->previous_s,
+        .next_s = facts->next_s,
+        .stray_s = facts->stray_s,
+        .local_s = facts->local_s,
+        .own = {facts->own.previous_s, facts->own.instant_s, facts->own.next_s},
+        .gap = {facts->gap.hash, facts->gap.earlier_s, facts->gap.start_s, facts->gap.end_s}};
 }
 
 struct contract_command core_tick(const struct tick_command *tick)

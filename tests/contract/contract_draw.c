@@ -597,6 +597,13 @@ static void draw_command(struct contract_draw *draw, const struct contract_model
         draw_idle_command(draw, model, command);
         return;
     }
+    if (draw->rules >= 12 && draw->has_timetables && draw->dispute.commands == 0 && below(draw, 250) == 0) {
+        draw_begin_dispute(draw);
+    }
+    if (draw->dispute.commands > 0) {
+        draw_dispute_command(draw, model, granted_by, step);
+        return;
+    }
     if (draw->has_timetables && percent(draw, 15)) {
         copy_text(command->name, SCHEDULES[(draw->busy + percent(draw, 40)) % CONTRACT_DRAW_SCHEDULES]);
         draw_timetable_command(draw, model, command);

@@ -10,6 +10,12 @@ enum {
     CONTRACT_DRAW_ASKED = 8, /* acquires remembered per schedule, so that they can be repeated */
 };
 
+struct contract_dispute {
+    unsigned commands; /* left to draw */
+    struct contract_definition sides[2];
+    int64_t asked_s; /* the latest firing of either side that has been asked for */
+};
+
 struct contract_draw {
     uint64_t random;
     uint32_t rules;
@@ -32,6 +38,7 @@ struct contract_draw {
     bool is_crowded;            /* many holders: time passes slowly, and most policies have many slots */
     bool fills_memory;          /* draw more new instants, so that old ones are evicted and the floor rises */
     int64_t zone_shift_s;       /* simulates other tzdata on the leader: shifts the instants of a zone */
+    struct contract_dispute dispute;
     unsigned keys;
     int busy; /* index of the schedule that gets the most commands */
     int64_t hour[CONTRACT_DRAW_SCHEDULES];

@@ -24,6 +24,11 @@ static int64_t planned_until(const struct contract_draw *draw, const struct cont
     return s - (s - offset_s) % period_of(definition);
 }
 
+int64_t draw_planned_after(const struct contract_draw *draw, const struct contract_definition *definition, int64_t s)
+{
+    return planned_until(draw, definition, s) + period_of(definition);
+}
+
 static int64_t local_of(const struct contract_draw *draw, const struct contract_definition *definition,
                         int64_t planned_s)
 {
@@ -131,7 +136,9 @@ void draw_firing(struct contract_draw *draw, const struct contract_model *model,
     bool has_timetable = contract_model_timetable(model, acquire->name, &timetable);
     acquire->has_declaration = percent(draw, 30);
     draw_declaration(draw, model, acquire, 3);
-    if (draw->rules >= 11 && !draw->time.no_growth && percent(draw, 8)) { /* a host that keeps an old line */
+    /* A host that keeps an old line. It is rare where it would win, so that other timetables stay for a while. */
+    bool would_win = draw->rules >= 12 && !(has_timetable && timetable.definition.is_enforced);
+    if (draw->rules >= 11 && !draw->time.no_growth && below(draw, would_win ? 2000 : 100) < 8) {
         struct contract_definition *old = &acquire->declaration.definition;
         *old = (struct contract_definition){.every_ms = 7000, .timezone = "UTC", .max_attempts = 1};
         old->rule = contract_core_rule(old);
@@ -163,8 +170,56 @@ static void resolve(const struct contract_draw *draw, const struct contract_defi
     facts->instant_s = instant_s;
     facts->is_planned = planned_until(draw, definition, instant_s) == instant_s;
     facts->previous_s = planned_until(draw, definition, instant_s - 1);
-    facts->next_s = planned_until(draw, definition, instant_s) + period_of(definition);
+    facts->next_s = draw_planned_after(draw, definition, instant_s);
     facts->local_s = facts->is_planned ? local_of(draw, definition, instant_s) : 0;
+}
+
+/* Sets the firing that the acquire means by its declaration, and the gap around it in the timetable `stored`, which may
+ * be NULL. */
+static void resolve_own(const struct contract_draw *draw, const struct contract_definition *stored,
+                        struct contract_command *acquire)
+{
+    const struct contract_definition *declared = &acquire->declaration.definition;
+    struct contract_instant instant = contract_instant_read(acquire->body.occurrence);
+    bool is_named = acquire->body.occurrence[0] == '\0' && draw->time.wall_is_agreed &&
+                    (acquire->body.wants_firing || (stored != NULL && stored->is_enforced));
+    int64_t own_s = planned_until(draw, declared, instant.is_valid ? instant.s : now_s(draw));
+    if (instant.is_valid ? own_s != instant.s : !is_named) {
+        return;
+    }
+    acquire->facts.own = (struct contract_own_firing){planned_until(draw, declared, own_s - 1), own_s,
+                                                      draw_planned_after(draw, declared, own_s)};
+    int64_t start_s = stored != NULL ? planned_until(draw, stored, own_s) : own_s;
+    if (start_s != own_s) {
+        acquire->facts.gap = (struct contract_gap){stored->rule, planned_until(draw, stored, start_s - 1), start_s,
+                                                   draw_planned_after(draw, stored, own_s)};
+    }
+}
+
+/* Makes the gap one of another timetable, as after a change that the leader didn't know of, or breaks a number. */
+static void spoil_own(struct contract_draw *draw, struct contract_facts *facts)
+{
+    int64_t *const numbers[] = {&facts->own.previous_s, &facts->own.instant_s, &facts->own.next_s,
+                                &facts->gap.earlier_s,  &facts->gap.start_s,   &facts->gap.end_s};
+    const int64_t values[] = {0, 1, facts->own.instant_s, facts->own.next_s, CONTRACT_NEVER_S};
+    if (percent(draw, 40)) {
+        facts->gap.rule += 2;
+    } else {
+        int64_t *number = PICK(draw, numbers);
+        *number = PICK(draw, values);
+    }
+}
+
+/* Whether the leader expects the acquire's declaration to leave the stored timetable in force. */
+static bool expects_stored(struct contract_draw *draw, const struct contract_model *model,
+                           const struct contract_command *acquire, const struct contract_definition *stored)
+{
+    enum contract_verdict verdict = contract_model_verdict(model, acquire);
+    if (verdict != CONTRACT_EXEMPT) {
+        return (verdict != CONTRACT_WINS) == percent(draw, 95);
+    }
+    return !acquire->has_declaration || acquire->declaration.keeps_existing || stored->is_enforced ||
+           (draw->rules >= 11 && percent(draw, draw->rules == 11 ? 50 : 5)); /* it takes the host for outdated */
 }
 
 void draw_facts(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command)
@@ -177,14 +232,15 @@ void draw_facts(struct contract_draw *draw, const struct contract_model *model, 
     if (declares && !percent(draw, 2)) {
         command->facts.declared_rule = declared->rule;
         command->facts.declared_next_s =
-            draw->time.wall_is_agreed ? planned_until(draw, declared, now_s(draw)) + period_of(declared) : 0;
+            draw->time.wall_is_agreed ? draw_planned_after(draw, declared, now_s(draw)) : 0;
     }
     if (command->kind != CONTRACT_ACQUIRE || (!has_timetable && !declares) || percent(draw, 3)) {
         return;
     }
-    bool keeps =
-        has_timetable && (!declares || command->declaration.keeps_existing || timetable.definition.is_enforced ||
-                          (draw->rules >= 11 && percent(draw, 50))); /* the leader takes the host for outdated */
+    if (draw->rules >= 12 && command->facts.declared_rule != 0) {
+        resolve_own(draw, has_timetable ? &timetable.definition : NULL, command);
+    }
+    bool keeps = has_timetable && expects_stored(draw, model, command, &timetable.definition);
     struct contract_definition in_force = keeps ? timetable.definition : *declared;
     if (draw->rules >= 5 && has_timetable && strcasecmp(in_force.timezone, timetable.definition.timezone) == 0) {
         copy_text(in_force.timezone, timetable.definition.timezone);
@@ -203,6 +259,9 @@ void draw_facts(struct contract_draw *draw, const struct contract_model *model, 
         int64_t own_s = planned_until(draw, declared, instant.is_valid ? instant.s : now_s(draw));
         bool is_meant = !instant.is_valid || own_s == instant.s;
         command->facts.stray_s = is_meant && planned_until(draw, definition, own_s) != own_s ? own_s : 0;
+    }
+    if (command->facts.own.instant_s != 0 && percent(draw, 4)) {
+        spoil_own(draw, &command->facts);
     }
 }
 

@@ -28,6 +28,8 @@ void draw_common_command(struct contract_draw *draw, const struct contract_model
 
 /* ---- contract_draw_firings.c ---- */
 
+/* Returns the definition's first planned instant after `s`. */
+int64_t draw_planned_after(const struct contract_draw *draw, const struct contract_definition *definition, int64_t s);
 /* Turns an acquire into one for a firing of its schedule, perhaps with a declaration. */
 void draw_firing(struct contract_draw *draw, const struct contract_model *model, struct contract_command *acquire);
 /* Fills in the facts as a leader does, occasionally from an outdated timetable. */
@@ -39,6 +41,12 @@ void draw_declaration(struct contract_draw *draw, const struct contract_model *m
 /* Draws a command about the timetable of the schedule command->name. */
 void draw_timetable_command(struct contract_draw *draw, const struct contract_model *model,
                             struct contract_command *command);
+
+/* ---- contract_draw_dispute.c: from feature version 12 on ---- */
+
+void draw_begin_dispute(struct contract_draw *draw);
+void draw_dispute_command(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
+                          struct contract_step *step);
 
 /* ---- contract_draw_fleet.c ---- */
 

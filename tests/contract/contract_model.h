@@ -405,6 +405,11 @@ struct contract_counts {
     uint64_t unlisted;
     uint64_t declarers_superseded;
     uint64_t orphans_replaced;
+    uint64_t second_runs_refused; /* this and the next three count acquires that declared other times */
+    uint64_t enforced_refusals;
+    uint64_t stand_ins; /* grants despite an enforced timetable */
+    uint64_t wins;      /* despite keeps_existing */
+    uint64_t sides_evicted;
     uint64_t halts;
     uint64_t recoveries; /* halts that a success ended */
     uint64_t members_forgotten;

@@ -244,17 +244,6 @@ static const struct contract_firing *oldest_open_trigger(const struct contract_m
     return NULL;
 }
 
-static const struct contract_firing *granted_at(const struct contract_schedule *schedule, int64_t planned_s)
-{
-    for (size_t i = 0; i < schedule->n_firings; i++) {
-        const struct contract_firing *firing = &schedule->firings[i];
-        if (firing->trigger == 0 && firing->planned_s == planned_s && model_firing_is_granted(firing)) {
-            return firing;
-        }
-    }
-    return NULL;
-}
-
 /* Picks the firing for an acquire that leaves the choice to the service. Returns the code of a refusal, or NULL if
  * terms->occurrence may be tried. */
 static const char *name_firing(struct contract_model *model, struct contract_schedule *schedule,
@@ -275,7 +264,7 @@ static const char *name_firing(struct contract_model *model, struct contract_sch
                             (timetable->changed_firing_s == 0 || timetable->changed_firing_s != facts->instant_s);
     const char *refusal = "outside_window";
     if (terms->is_outdated && facts->stray_s != 0) {
-        const struct contract_firing *own = granted_at(schedule, facts->stray_s);
+        const struct contract_firing *own = model_ledger_granted(schedule, facts->stray_s);
         refusal = "timetable_outdated";
         if (own != NULL && model->wall_ms < own->window_end_ms) {
             contract_firing_name(own, terms->occurrence);
@@ -815,11 +804,12 @@ static const char *refuse_asked(struct contract_model *model, struct contract_sc
         return model->wall_is_agreed ? "outside_window" : "not_ready";
     }
     const struct contract_facts *facts = &command->facts;
-    if (schedule != NULL && terms->is_outdated && asked[0] != '\0' && facts->rule != 0) {
-        if (facts->rule != schedule->timetable.definition.rule) {
+    if (schedule != NULL && asked[0] != '\0' && facts->rule != 0) {
+        bool was_to_be_kept_out = model->rules >= 12 && facts->stray_s != 0; /* when the leader added the facts */
+        if ((terms->is_outdated || was_to_be_kept_out) && facts->rule != schedule->timetable.definition.rule) {
             return "not_ready";
         }
-        if (facts->stray_s != 0 && granted_at(schedule, facts->stray_s) == NULL) {
+        if (terms->is_outdated && facts->stray_s != 0 && model_ledger_granted(schedule, facts->stray_s) == NULL) {
             return "timetable_outdated";
         }
     }
@@ -858,6 +848,9 @@ static void record_ttl_refusal(struct contract_model *model, const struct contra
         model_text_equal(firing->reason, "nobody_asked") && !model_ledger_is_over(model, schedule, firing)) {
         firing->has_ttl_refusal = true;
         schedule->timetable.idle_since_s = 0;
+    }
+    if (firing != NULL) {
+        model_ledger_tidy(model, schedule);
     }
 }
 
@@ -904,6 +897,21 @@ static const char *decide(struct contract_model *model, const struct contract_co
     return refusal == NULL && model->no_growth ? "capacity" : refusal;
 }
 
+/* The response shows the timetable in force, with its newest firing that has run. */
+static void answer_outdated(struct contract_model *model, const char *id, struct contract_answer *answer)
+{
+    const struct contract_schedule *schedule = model_schedule(model, id);
+    answer->has_timetable = contract_model_timetable(model, id, &answer->timetable);
+    for (size_t i = schedule->n_firings; i > 0; i--) {
+        const struct contract_firing *firing = &schedule->firings[i - 1];
+        if (model_firing_is_planned(firing) && firing->attempts > 0) {
+            answer->timetable.last_firing = model_ledger_answer(schedule, firing);
+        }
+    }
+    model->counts.enforced_refusals += is_enforced(schedule);
+    model->counts.second_runs_refused += model->rules >= 12 && !is_enforced(schedule);
+}
+
 void model_acquire(struct contract_model *model, const struct contract_command *command, struct contract_answer *answer)
 {
     struct terms terms;
@@ -912,6 +920,7 @@ void model_acquire(struct contract_model *model, const struct contract_command *
         return;
     }
     bool is_outdated = model_acquire_is_outdated(model, command);
+    bool stands_in = contract_model_verdict(model, command) == CONTRACT_STANDS_IN;
     if (command->has_declaration) {
         (void)model_declare(model, command, &answer->notes);
     }
@@ -919,13 +928,14 @@ void model_acquire(struct contract_model *model, const struct contract_command *
     const char *code = decide(model, command, is_outdated, &terms, answer);
     model_turn_record(model, &terms.turn, code == NULL);
     model->counts.asked_elsewhere += terms.is_elsewhere;
+    model->counts.stand_ins += stands_in && code == NULL;
     if (code == NULL) {
         grant(model, command, &terms, answer);
     } else {
         answer->code = code;
     }
     if (model_text_equal(answer->code, "timetable_outdated")) {
-        answer->has_timetable = contract_model_timetable(model, command->name, &answer->timetable);
+        answer_outdated(model, command->name, answer);
     }
     note_occurrence(model, command, terms.occurrence, answer->code, &answer->notes);
     if (answer->notes.is_unplanned && !answer->repeated) {

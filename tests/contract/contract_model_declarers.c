@@ -105,7 +105,7 @@ static void remove_declarer(struct contract_timetable *timetable, struct contrac
     memmove(declarer, declarer + 1, behind * sizeof *declarer);
 }
 
-/* ---- outdated hosts ---- */
+/* ---- outdated hosts, a rule of feature version 11 alone ---- */
 
 static bool has_definition(const struct contract_declarer *declarer, const struct contract_definition *definition)
 {
@@ -117,7 +117,7 @@ static bool has_definition(const struct contract_declarer *declarer, const struc
 static bool has_other_times(const struct contract_model *model, const struct contract_schedule *schedule,
                             const struct contract_command *command)
 {
-    return model->rules >= 11 && schedule != NULL && schedule->has_timetable &&
+    return model->rules == 11 && schedule != NULL && schedule->has_timetable &&
            !schedule->timetable.definition.is_enforced && schedule->rolling.constraints.job[0] == '\0' &&
            command->body.holder[0] != '\0' && !command->declaration.is_admin &&
            !model_have_same_times(&command->declaration.definition, &schedule->timetable.definition);
@@ -159,7 +159,7 @@ static bool is_served(const struct contract_model *model, const struct contract_
         int64_t planned_ms = firing->planned_s * 1000;
         bool is_current = planned_ms > timetable->changed_wall_ms || firing->planned_s == timetable->changed_firing_s ||
                           (firing->attempts > 0 && firing->started_wall_ms >= timetable->changed_wall_ms);
-        if (!is_current || firing->trigger != 0 || firing->is_unplanned || firing->is_ahead) {
+        if (!is_current || !model_firing_is_planned(firing)) {
             continue;
         }
         if (model_firing_is_granted(firing)) {
@@ -179,6 +179,9 @@ static bool is_served(const struct contract_model *model, const struct contract_
 bool model_is_outdated(const struct contract_model *model, const struct contract_schedule *schedule,
                        const struct contract_command *command)
 {
+    if (model->rules >= 12) {
+        return contract_model_verdict(model, command) == CONTRACT_REFUSED;
+    }
     return has_other_times(model, schedule, command) &&
            has_sent_before(&schedule->timetable, command, command->declaration.keeps_existing) &&
            is_served(model, schedule);
@@ -281,8 +284,7 @@ static void supersede_others(struct contract_model *model, struct contract_timet
     }
 }
 
-/* Returns the size of the declarers as the server counts it, for refusals on a full disk. */
-static size_t bytes_of_declarers(const struct contract_timetable *timetable)
+size_t model_bytes_of_declarers(const struct contract_timetable *timetable)
 {
     size_t bytes = 8 * timetable->n_unlisted;
     for (size_t i = 0; i < timetable->n_declarers; i++) {
@@ -357,7 +359,7 @@ enum model_news model_record_declarer(struct contract_model *model, struct contr
     if (is_author && (entry == NULL || !model_say_the_same(&entry->definition, &comer.definition))) {
         supersede_others(model, timetable);
     }
-    size_t most_bytes = bytes_of_declarers(timetable) + declared.freed_bytes;
+    size_t most_bytes = model_bytes_of_declarers(timetable) + declared.freed_bytes;
     enum model_news least_news = NEWS_NONE;
     if (model->rules >= 11 && comer.is_agent && !timetable->has_had_agent) {
         meet_first_agent(timetable);
@@ -365,7 +367,7 @@ enum model_news model_record_declarer(struct contract_model *model, struct contr
     }
     const struct contract_timetable before = *timetable;
     enum model_news news = write_declarer(model, timetable, &comer, is_author);
-    if (model->no_growth && bytes_of_declarers(timetable) > most_bytes) {
+    if (model->no_growth && model_bytes_of_declarers(timetable) > most_bytes) {
         *timetable = before;
         return least_news;
     }

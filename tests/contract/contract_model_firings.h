@@ -47,6 +47,21 @@ struct contract_declaration {
     bool is_admin;
 };
 
+/* The firing that an acquire means by the timetable that it declares. All 0: none. */
+struct contract_own_firing {
+    int64_t previous_s;
+    int64_t instant_s;
+    int64_t next_s;
+};
+
+/* The firings of the timetable `rule` around an acquire's own firing, if it lacks that one. Otherwise all 0. */
+struct contract_gap {
+    uint64_t rule;
+    int64_t earlier_s; /* the firing before start_s */
+    int64_t start_s;
+    int64_t end_s;
+};
+
 /* The facts that the leader puts into a command. A rule of 0 means that it resolved no timetable. */
 struct contract_facts {
     uint64_t declared_rule;
@@ -58,6 +73,8 @@ struct contract_facts {
     int64_t next_s;
     int64_t local_s; /* 0: none */
     int64_t stray_s; /* the firing by the acquire's own declaration, if `rule` lacks it; 0: none */
+    struct contract_own_firing own;
+    struct contract_gap gap;
 };
 
 struct contract_tick {
@@ -161,7 +178,18 @@ struct contract_notes {
     bool is_rerun;
 };
 
+/* What becomes of an acquire that declares other times than those in force, from feature version 12 on. */
+enum contract_verdict {
+    CONTRACT_EXEMPT,    /* it is judged as before feature version 11, as are all other commands */
+    CONTRACT_WINS,      /* its times come into force */
+    CONTRACT_REFUSED,   /* it doesn't get its own firing */
+    CONTRACT_STANDS_IN, /* it may have its own firing, because the latest one of the enforced timetable was left out */
+};
+
 struct contract_model;
+struct contract_command;
+enum contract_verdict contract_model_verdict(const struct contract_model *model,
+                                             const struct contract_command *command);
 bool contract_model_timetable(const struct contract_model *model, const char *schedule,
                               struct contract_timetable_answer *timetable);
 /* Gets the ledger's record at `position`, where 0 is the newest. Returns false past the last record. */

@@ -18,6 +18,11 @@ bool model_firing_is_closed(const struct contract_firing *firing)
     return !model_firing_is(firing, "open") && !model_firing_is(firing, "running");
 }
 
+bool model_firing_is_planned(const struct contract_firing *firing)
+{
+    return firing->trigger == 0 && !firing->is_unplanned && !firing->is_ahead;
+}
+
 bool model_firing_is_range(const struct contract_firing *firing)
 {
     return firing->first_s != firing->planned_s;
@@ -84,6 +89,17 @@ struct contract_firing *model_ledger_at(struct contract_schedule *schedule, int6
     for (size_t i = 0; i < schedule->n_firings; i++) {
         struct contract_firing *firing = &schedule->firings[i];
         if (firing->planned_s == planned_s && firing->trigger == 0 && !model_firing_is_range(firing)) {
+            return firing;
+        }
+    }
+    return NULL;
+}
+
+const struct contract_firing *model_ledger_granted(const struct contract_schedule *schedule, int64_t planned_s)
+{
+    for (size_t i = 0; i < schedule->n_firings; i++) {
+        const struct contract_firing *firing = &schedule->firings[i];
+        if (firing->trigger == 0 && firing->planned_s == planned_s && model_firing_is_granted(firing)) {
             return firing;
         }
     }

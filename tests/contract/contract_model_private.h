@@ -16,6 +16,7 @@ enum {
     MODEL_LATE_CHANGE_MS = 3600000, /* the same for the firing of the acquire that makes the change */
     MODEL_OPEN_FIRINGS = 64,
     MODEL_OUTAGES = 16,
+    MODEL_SIDES = 6,
     MODEL_UNLISTED = 64, /* the most unlisted declarers in the model; the server's limit is higher */
     MODEL_SHORTEST_OUTAGE_MS = 100,
     MODEL_OCCURRENCES = 3 * CONTRACT_OCCURRENCES + CONTRACT_SLOTS + 1,
@@ -44,6 +45,15 @@ struct contract_unlisted {
     int64_t day;
 };
 
+/* A timetable whose firings hosts have asked for, all from first_s to asked_s. */
+struct contract_side {
+    struct contract_definition definition;
+    char holder[CONTRACT_TEXT];
+    int64_t first_s;
+    int64_t asked_s;
+    int64_t next_s;
+};
+
 struct contract_job_list {
     char definitions[CONTRACT_TEXT];
     char jobs[CONTRACT_TEXT];
@@ -66,6 +76,8 @@ struct contract_timetable {
     size_t n_declarers;
     struct contract_unlisted unlisted[MODEL_UNLISTED];
     size_t n_unlisted;
+    struct contract_side sides[MODEL_SIDES];
+    size_t n_sides;
     int64_t hostless_wall_ms;
     bool has_had_agent;
     struct contract_job_info info;
@@ -245,8 +257,8 @@ bool model_has_only_agents(const struct contract_model *model, const struct cont
 /* Whether an agent of the host `holder` is up and lists the schedule. */
 bool model_is_agent(const struct contract_model *model, const char *schedule, const char *holder);
 bool model_is_orphaned(const struct contract_timetable *timetable);
-/* Whether the host only repeats other times than those of a timetable that is served. `schedule` may be NULL, and the
- * command's zone must be spelled as in the timetable in force. */
+/* Whether the host is refused the firings that only its own timetable has. `schedule` may be NULL, and the command's
+ * zone must be spelled as in the timetable in force. */
 bool model_is_outdated(const struct contract_model *model, const struct contract_schedule *schedule,
                        const struct contract_command *command);
 /* Like model_is_outdated, for an acquire as it was sent. Call it before its declaration is recorded. */
@@ -263,6 +275,12 @@ struct model_declared {
 };
 enum model_news model_record_declarer(struct contract_model *model, struct contract_schedule *schedule,
                                       const struct contract_command *command, struct model_declared declared);
+/* These two return sizes as the server counts them, for refusals on a full disk. */
+size_t model_bytes_of_declarers(const struct contract_timetable *timetable);
+size_t model_bytes_of_sides(const struct contract_timetable *timetable);
+/* Records the firing that an acquire asks for. On a full disk, the sides may not grow beyond `most_bytes`. */
+void model_record_side(struct contract_model *model, struct contract_schedule *schedule,
+                       const struct contract_command *command, size_t most_bytes);
 /* Withdraws a declaration. If the answer has is_timetable_gone, the caller must delete the timetable. */
 void model_withdraw(struct contract_model *model, struct contract_schedule *schedule,
                     const struct contract_command *command, struct contract_answer *answer);
@@ -281,10 +299,12 @@ bool model_declare(struct contract_model *model, const struct contract_command *
 bool model_firing_is(const struct contract_firing *firing, const char *state);
 bool model_firing_is_closed(const struct contract_firing *firing);
 bool model_firing_is_range(const struct contract_firing *firing);
+bool model_firing_is_planned(const struct contract_firing *firing); /* neither a trigger, nor unplanned, nor ahead */
 struct contract_firing_answer model_ledger_answer(const struct contract_schedule *schedule,
                                                   const struct contract_firing *firing);
 /* These find a ledger record, or return NULL. Adding or removing a record invalidates the pointers. */
 struct contract_firing *model_ledger_at(struct contract_schedule *schedule, int64_t planned_s);
+const struct contract_firing *model_ledger_granted(const struct contract_schedule *schedule, int64_t planned_s);
 struct contract_firing *model_ledger_range_around(struct contract_schedule *schedule, int64_t planned_s);
 struct contract_firing *model_ledger_find(struct contract_schedule *schedule, const char *occurrence);
 /* These find a record that stands for the instant's firing, but was made under other rules of the time zone. */

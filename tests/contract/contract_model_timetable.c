@@ -96,7 +96,9 @@ static const char *judge(const struct contract_model *model, const struct contra
         return "enforced";
     }
     bool adopts = model_is_orphaned(&schedule->timetable) && model_is_agent(model, schedule->id, command->body.holder);
-    if ((declaration->keeps_existing && !is_about_marker && !adopts) || model_is_outdated(model, schedule, command)) {
+    bool wins = contract_model_verdict(model, command) == CONTRACT_WINS;
+    if ((declaration->keeps_existing && !is_about_marker && !adopts && !wins) ||
+        model_is_outdated(model, schedule, command)) {
         return "differs";
     }
     return model->no_growth && length_of_texts(wanted) > length_of_texts(in_force) ? "capacity" : "declared";
@@ -207,7 +209,7 @@ bool model_acquire_is_outdated(struct contract_model *model, const struct contra
     }
     const struct contract_command spelled = respell(model, command);
     const struct contract_schedule *schedule = model_schedule(model, command->name);
-    return model_text_equal(judge(model, schedule, &spelled), "differs") &&
+    return strstr("differs enforced", judge(model, schedule, &spelled)) != NULL &&
            model_is_outdated(model, schedule, &spelled);
 }
 
@@ -228,9 +230,12 @@ bool model_declare(struct contract_model *model, const struct contract_command *
     bool is_declared = model_text_equal(notes->declaration, "declared");
     bool was_enforced = timetable->definition.is_enforced;
     size_t bytes = bytes_of_timetable(schedule);
+    size_t all_bytes = bytes + model_bytes_of_declarers(timetable) + model_bytes_of_sides(timetable);
     if (is_declared) {
+        bool wins = contract_model_verdict(model, command) == CONTRACT_WINS;
+        model->counts.wins += wins && command->declaration.keeps_existing;
         model->counts.orphans_replaced +=
-            schedule->has_timetable && command->declaration.keeps_existing &&
+            !wins && schedule->has_timetable && command->declaration.keeps_existing &&
             !model_differ_only_in_marker(&timetable->definition, &command->declaration.definition);
         install(model, schedule, command);
     }
@@ -239,6 +244,8 @@ bool model_declare(struct contract_model *model, const struct contract_command *
         (struct model_declared){.is_in_force = is_declared,
                                 .is_kept_out = model_text_equal(notes->declaration, "differs"),
                                 .freed_bytes = model->no_growth ? bytes - bytes_of_timetable(schedule) : 0});
+    model_record_side(model, schedule, command,
+                      all_bytes - bytes_of_timetable(schedule) - model_bytes_of_declarers(timetable));
     model_note_conflicts(model, schedule, notes);
     if (((is_declared && differs) || news == NEWS_DEFINITION) && model_has_mismatch(model, schedule)) {
         model_text(model_tell(model, CONTRACT_EVENT_CONFLICT, schedule->id)->holder, command->body.holder);

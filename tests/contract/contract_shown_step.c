@@ -65,6 +65,16 @@ static void show_acquire(const struct contract_command *command, struct contract
         text_instant(text, "next_s", command->facts.next_s);
         text_instant(text, "local_s", command->facts.local_s);
     }
+    if (command->facts.own.instant_s != 0) {
+        text_instant(text, "own_previous_s", command->facts.own.previous_s);
+        text_instant(text, "own_s", command->facts.own.instant_s);
+        text_instant(text, "own_next_s", command->facts.own.next_s);
+    }
+    if (command->facts.gap.rule != 0) {
+        text_instant(text, "gap_earlier_s", command->facts.gap.earlier_s);
+        text_instant(text, "gap_start_s", command->facts.gap.start_s);
+        text_instant(text, "gap_end_s", command->facts.gap.end_s);
+    }
 }
 
 static void show_renewals(const struct contract_step *step, struct contract_text *text)

@@ -166,6 +166,11 @@ void contract_tally_run(struct contract_tally *tally, const struct contract_mode
     add(tally, CONTRACT_TALLY_UNLISTED, counts.unlisted);
     add(tally, CONTRACT_TALLY_DECLARERS_SUPERSEDED, counts.declarers_superseded);
     add(tally, CONTRACT_TALLY_ORPHANS_REPLACED, counts.orphans_replaced);
+    add(tally, CONTRACT_TALLY_WINS, counts.wins);
+    add(tally, CONTRACT_TALLY_SECOND_RUNS_REFUSED, counts.second_runs_refused);
+    add(tally, CONTRACT_TALLY_ENFORCED_REFUSALS, counts.enforced_refusals);
+    add(tally, CONTRACT_TALLY_STAND_INS, counts.stand_ins);
+    add(tally, CONTRACT_TALLY_SIDES_EVICTED, counts.sides_evicted);
     add(tally, CONTRACT_TALLY_HALTS, counts.halts);
     add(tally, CONTRACT_TALLY_RECOVERIES, counts.recoveries);
     add(tally, CONTRACT_TALLY_MEMBERS_FORGOTTEN, counts.members_forgotten);

@@ -73,6 +73,11 @@
     X(UNLISTED, "unlisted declarers", 20, 5)                                                                           \
     X(DECLARERS_SUPERSEDED, "superseded declarers", 400, 5)                                                            \
     X(ORPHANS_REPLACED, "orphaned timetables that an agent replaced", 20, 5)                                           \
+    X(WINS, "other times that came into force despite replace: false", 100, 12)                                        \
+    X(SECOND_RUNS_REFUSED, "hosts refused after a run at another time", 30, 12)                                        \
+    X(ENFORCED_REFUSALS, "hosts refused by an enforced timetable", 30, 12)                                             \
+    X(STAND_INS, "grants at another time than the enforced one", 25, 12)                                               \
+    X(SIDES_EVICTED, "evicted sides", 10, 12)                                                                          \
     X(HEARTBEATS, "heartbeats that changed something", 350, 5)                                                         \
     X(HEARTBEATS_IDLE, "heartbeats that changed nothing", 250, 5)                                                      \
     X(STATES_STORED, "states that a notifier stored", 3, 5)                                                            \

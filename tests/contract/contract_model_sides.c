@@ -1,0 +1,167 @@
+/* Hosts that disagree about a job's times, from feature version 12 on: which of them runs the job, and what is stored
+ * about their requests. The model leaves out the parts of a side that only status reads. */
+#include "contract_model_private.h"
+
+#include <string.h>
+#include <strings.h>
+
+static bool have_same_times(const struct contract_model *model, const struct contract_definition *a,
+                            const struct contract_definition *b)
+{
+    struct contract_definition spelled = *a;
+    if (strcasecmp(a->timezone, b->timezone) == 0) {
+        model_text(spelled.timezone, b->timezone);
+        spelled.rule = model->rule_of(&spelled);
+    }
+    return model_have_same_times(&spelled, b);
+}
+
+/* Returns the index of the side with the command's times, or n_sides. */
+static size_t side_of(const struct contract_model *model, const struct contract_timetable *timetable,
+                      const struct contract_command *command)
+{
+    size_t i = 0;
+    while (i < timetable->n_sides &&
+           !have_same_times(model, &command->declaration.definition, &timetable->sides[i].definition)) {
+        i++;
+    }
+    return i;
+}
+
+/* False for a PUT, a trigger and a turn of a rolling job. */
+static bool is_concerned(const struct contract_model *model, const struct contract_schedule *schedule,
+                         const struct contract_command *command)
+{
+    return model->rules >= 12 && command->kind == CONTRACT_ACQUIRE && command->has_declaration && schedule != NULL &&
+           schedule->has_timetable && schedule->rolling.constraints.job[0] == '\0' &&
+           command->constraints.job[0] == '\0' && strncmp(command->body.occurrence, "trigger-", 8) != 0;
+}
+
+/* Returns the firing that the request means by its own timetable, or 0 if the facts name none or make no sense. */
+static int64_t requested_s(const struct contract_facts *facts)
+{
+    const struct contract_own_firing *own = &facts->own;
+    bool is_in_order = 0 <= own->previous_s && own->previous_s < own->instant_s && own->instant_s < own->next_s;
+    return is_in_order && own->next_s <= CONTRACT_NEVER_S ? own->instant_s : 0;
+}
+
+/* ---- judging ---- */
+
+static bool follows_two_runs(const struct contract_schedule *schedule, const struct contract_gap *gap)
+{
+    const struct contract_firing *latest = model_ledger_granted(schedule, gap->start_s);
+    return latest != NULL && (model_firing_is(latest, "running") || model_firing_is(latest, "succeeded")) &&
+           model_ledger_granted(schedule, gap->earlier_s) != NULL;
+}
+
+static bool is_within_half_a_period(const struct contract_facts *facts)
+{
+    int64_t distance_s = facts->own.instant_s - facts->gap.start_s;
+    return 2 * distance_s <= facts->own.instant_s - facts->own.previous_s &&
+           2 * distance_s <= facts->gap.end_s - facts->gap.start_s;
+}
+
+static bool was_previous_asked(const struct contract_model *model, const struct contract_timetable *timetable,
+                               const struct contract_command *command)
+{
+    size_t i = side_of(model, timetable, command);
+    int64_t previous_s = command->facts.own.previous_s;
+    return i < timetable->n_sides && timetable->sides[i].first_s <= previous_s &&
+           previous_s <= timetable->sides[i].asked_s;
+}
+
+/* Whether a firing has come due under the times in force, and the latest such firing was not granted. */
+static bool was_latest_left_out(const struct contract_model *model, const struct contract_schedule *schedule)
+{
+    const struct contract_firing *latest = NULL;
+    for (size_t i = 0; i < schedule->n_firings; i++) {
+        const struct contract_firing *firing = &schedule->firings[i];
+        int64_t planned_ms = firing->planned_s * 1000;
+        if (model_firing_is_planned(firing) && schedule->timetable.changed_wall_ms < planned_ms &&
+            planned_ms <= model->wall_ms && (latest == NULL || firing->planned_s > latest->planned_s)) {
+            latest = firing;
+        }
+    }
+    return latest != NULL && !model_firing_is_granted(latest);
+}
+
+enum contract_verdict contract_model_verdict(const struct contract_model *model, const struct contract_command *command)
+{
+    const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, command->name);
+    const struct contract_facts *facts = &command->facts;
+    if (!is_concerned(model, schedule, command)) {
+        return CONTRACT_EXEMPT;
+    }
+    const struct contract_timetable *timetable = &schedule->timetable;
+    if (have_same_times(model, &command->declaration.definition, &timetable->definition) ||
+        model_ledger_granted(schedule, requested_s(facts)) != NULL) {
+        return CONTRACT_EXEMPT;
+    }
+    bool is_lacked = requested_s(facts) != 0 && facts->gap.rule == timetable->definition.rule;
+    if (!timetable->definition.is_enforced) {
+        bool is_second = is_lacked && follows_two_runs(schedule, &facts->gap) && is_within_half_a_period(facts) &&
+                         was_previous_asked(model, timetable, command);
+        return is_second ? CONTRACT_REFUSED : CONTRACT_WINS;
+    }
+    if (!is_lacked || command->body.occurrence[0] == '\0') {
+        return CONTRACT_EXEMPT;
+    }
+    return was_latest_left_out(model, schedule) ? CONTRACT_STANDS_IN : CONTRACT_REFUSED;
+}
+
+/* ---- recording ---- */
+
+size_t model_bytes_of_sides(const struct contract_timetable *timetable)
+{
+    size_t bytes = 0;
+    for (const struct contract_side *side = timetable->sides; side < timetable->sides + timetable->n_sides; side++) {
+        bytes += 64 + strlen(side->definition.cron) + strlen(side->definition.timezone) + strlen(side->holder);
+    }
+    return bytes;
+}
+
+static bool is_ahead(const struct contract_model *model, int64_t instant_s)
+{
+    return instant_s * 1000 > model->wall_ms + MODEL_AHEAD_MS;
+}
+
+static size_t due_first(const struct contract_timetable *timetable)
+{
+    size_t first = 0;
+    for (size_t i = 0; i < timetable->n_sides; i++) {
+        first = timetable->sides[i].next_s < timetable->sides[first].next_s ? i : first;
+    }
+    return first;
+}
+
+void model_record_side(struct contract_model *model, struct contract_schedule *schedule,
+                       const struct contract_command *command, size_t most_bytes)
+{
+    struct contract_timetable *timetable = &schedule->timetable;
+    int64_t asked_s = requested_s(&command->facts);
+    if (!is_concerned(model, schedule, command) || asked_s == 0 || is_ahead(model, asked_s)) {
+        return;
+    }
+    size_t n_before = timetable->n_sides;
+    size_t i = side_of(model, timetable, command);
+    bool is_known = i < n_before;
+    bool evicts = i == MODEL_SIDES;
+    struct contract_side *side = &timetable->sides[evicts ? due_first(timetable) : i];
+    const struct contract_side before = *side;
+    if (is_known && asked_s <= before.asked_s && !is_ahead(model, before.asked_s)) {
+        return;
+    }
+    bool is_in_row = is_known && before.asked_s == command->facts.own.previous_s;
+    *side = (struct contract_side){.definition = command->declaration.definition,
+                                   .first_s = is_in_row ? before.first_s : asked_s,
+                                   .asked_s = asked_s,
+                                   .next_s = command->facts.own.next_s};
+    model_text(side->holder, command->body.holder);
+    timetable->n_sides += !is_known && !evicts;
+    if (model->no_growth && model_bytes_of_sides(timetable) > most_bytes) {
+        *side = before;
+        timetable->n_sides = n_before;
+        return;
+    }
+    model->counts.sides_evicted += evicts;
+}
