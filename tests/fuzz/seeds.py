@@ -127,10 +127,11 @@ def corpora():
             "renew": b"token=1&ttl=90s",
         },
         "batch": {name: body for name, (kind, body) in known.items() if KINDS[kind - 1] == "operations"},
-        "entry": {name: golden(name) for name in ("entry", "entry_newer", "entry_firings", "entry_rolling", "entry_rounds")},
+        "entry": {name: golden(name) for name in ("entry", "entry_newer", "entry_firings", "entry_rolling", "entry_rounds",
+                                                  "entry_sides")},
         "segment": segments(),
         "snapshot": {"groups": b"".join(struct.pack("<H", len(chunk)) + chunk for chunk in chunks), "rolling": golden("chunks_rolling"),
-                     "rounds": golden("chunks_rounds")},
+                     "rounds": golden("chunks_rounds"), "sides": golden("chunks_sides")},
         "backup": {"sealed": sealed, "unsealed": unsealed},
         "frame": {name: bytes([kind]) + body for name, (kind, body) in known.items()},
         "handshake": {

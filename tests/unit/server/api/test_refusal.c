@@ -260,7 +260,7 @@ static void every_refusal_has_its_reason(void **state)
         {OUTCOME_HOST_IS_UP, "the host is up"},
         {OUTCOME_FIRING_OPEN, "the firing is still open"},
         {OUTCOME_NONE_REMAINING, "no host remains"},
-        {OUTCOME_TIMETABLE_OUTDATED, "this host's timetable is outdated"},
+        {OUTCOME_TIMETABLE_OUTDATED, "the job runs at another time"},
     };
 #define X(name, text) +1
     assert_int_equal(sizeof cases / sizeof cases[0], 0 OUTCOME_TABLE(X) - 1); /* all but OUTCOME_DONE */

@@ -100,6 +100,14 @@ static void assert_facts_equal(const struct firing_facts *a, const struct firing
     SAME(previous_s);
     SAME(next_s);
     SAME(local_s);
+    SAME(stray_s);
+    SAME(own.previous_s);
+    SAME(own.instant_s);
+    SAME(own.next_s);
+    SAME(gap.hash);
+    SAME(gap.earlier_s);
+    SAME(gap.start_s);
+    SAME(gap.end_s);
 }
 
 void assert_acquire_firing_equal(const struct acquire_command *a, const struct acquire_command *b)
@@ -287,6 +295,19 @@ void assert_outcome_firings_equal(const struct outcome *a, const struct outcome 
 
 /* ---- snapshots ---- */
 
+static void assert_side_equal(const struct side_image *a, const struct side_image *b)
+{
+    assert_definition_equal(&a->definition, &b->definition);
+    SAME_SLICE(holder);
+    SAME(first_s);
+    SAME(asked_s);
+    SAME(next_s);
+    SAME(asked_wall_ms);
+    SAME(alternates_with);
+    SAME(differs_from);
+    SAME(presence);
+}
+
 static void assert_timetable_image_equal(const struct timetable_image *a, const struct timetable_image *b)
 {
     SAME(next_s);
@@ -304,6 +325,10 @@ static void assert_timetable_image_equal(const struct timetable_image *a, const 
         SAME_SLICE(declarers[i].name);
         SAME(declarers[i].hash);
         SAME(declarers[i].seen_wall_ms);
+    }
+    SAME(n_sides);
+    for (size_t i = 0; i < a->n_sides; i++) {
+        assert_side_equal(&a->sides[i], &b->sides[i]);
     }
 }
 

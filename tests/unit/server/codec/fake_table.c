@@ -504,6 +504,35 @@ static const struct firing_image *longest_firings(struct arena *arena)
     return firings;
 }
 
+static struct timetable_definition longest_definition(struct arena *arena)
+{
+    return (struct timetable_definition){.cron = sample_long(arena, LIMIT_CRON_BYTES),
+                                         .timezone = sample_long(arena, LIMIT_TIMEZONE_BYTES),
+                                         .window_ms = LIMIT_WINDOW_MS,
+                                         .retry_delay_ms = LIMIT_WINDOW_MS,
+                                         .max_attempts = LIMIT_ATTEMPTS,
+                                         .is_enforced = true};
+}
+
+static const struct side_image *longest_sides(struct arena *arena)
+{
+    struct side_image *sides = arena_alloc(arena, LIMIT_SIDES * sizeof *sides);
+    for (size_t i = 0; i < LIMIT_SIDES; i++) {
+        sides[i] = (struct side_image){
+            .definition = longest_definition(arena),
+            .holder = sample_long(arena, LIMIT_NAME_BYTES),
+            .first_s = FIRING_NEVER_S - 2,
+            .asked_s = FIRING_NEVER_S - 1,
+            .next_s = FIRING_NEVER_S,
+            .asked_wall_ms = INT64_MIN,
+            .alternates_with = UINT32_MAX,
+            .differs_from = UINT32_MAX - 1,
+            .presence = SIDE_RETURNED,
+        };
+    }
+    return sides;
+}
+
 static struct timetable_image longest_timetable(struct arena *arena)
 {
     struct declarer_image *declarers = arena_alloc(arena, LIMIT_DECLARERS * sizeof *declarers);
@@ -512,12 +541,7 @@ static struct timetable_image longest_timetable(struct arena *arena)
             (struct declarer_image){.name = sample_long(arena, LIMIT_NAME_BYTES), .hash = i, .seen_wall_ms = INT64_MIN};
     }
     return (struct timetable_image){
-        .definition = {.cron = sample_long(arena, LIMIT_CRON_BYTES),
-                       .timezone = sample_long(arena, LIMIT_TIMEZONE_BYTES),
-                       .window_ms = LIMIT_WINDOW_MS,
-                       .retry_delay_ms = LIMIT_WINDOW_MS,
-                       .max_attempts = LIMIT_ATTEMPTS,
-                       .is_enforced = true},
+        .definition = longest_definition(arena),
         .next_s = FIRING_NEVER_S,
         .has_changed = true,
         .changed_ms = UINT64_MAX,
@@ -528,6 +552,8 @@ static struct timetable_image longest_timetable(struct arena *arena)
         .unplanned_holder = sample_long(arena, LIMIT_NAME_BYTES),
         .declarers = declarers,
         .n_declarers = LIMIT_DECLARERS,
+        .sides = longest_sides(arena),
+        .n_sides = LIMIT_SIDES,
     };
 }
 

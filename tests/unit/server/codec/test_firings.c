@@ -80,6 +80,18 @@ static void a_tick_has_a_bounded_number_of_instants(void **state)
     assert_false(fixture_command_is_taken(f, command));
 }
 
+/* The command comes back from an entry of that feature version, and is refused in an entry of the one before. */
+static void expect_needs_rules(struct fixture *f, const struct command *command, uint32_t version)
+{
+    struct entry entry;
+    buffer_clear(&f->body);
+    entry_encode(&(struct entry){.rules_version = version, .commands = command, .n_commands = 1}, &f->body);
+    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+    assert_command_equal(&entry.commands[0], command);
+    bytes_put_u32(f->body.base + 12, version - 1);
+    assert_int_not_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+}
+
 static void local_times_need_rules_5(void **state)
 {
     struct fixture *f = *state;
@@ -88,14 +100,23 @@ static void local_times_need_rules_5(void **state)
     commands[0].tick.locals_s = locals_s;
     commands[1].acquire.facts.local_s = locals_s[0];
     for (size_t i = 0; i < 2; i++) {
-        struct entry entry;
-        buffer_clear(&f->body);
-        entry_encode(&(struct entry){.rules_version = 5, .commands = &commands[i], .n_commands = 1}, &f->body);
-        assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
-        assert_command_equal(&entry.commands[0], &commands[i]);
-        bytes_put_u32(f->body.base + 12, 4);
-        assert_int_not_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+        expect_needs_rules(f, &commands[i], 5);
     }
+}
+
+static void own_firings_and_gaps_need_rules_12(void **state)
+{
+    struct fixture *f = *state;
+    struct command commands[] = {sample_of(f, COMMAND_ACQUIRE), sample_of(f, COMMAND_ACQUIRE)};
+    commands[0].acquire.facts.own = (struct own_firing){0, 1803873600, FIRING_NEVER_S};
+    commands[1].acquire.facts.gap = (struct firing_gap){UINT64_MAX, 0, 1803873600, FIRING_NEVER_S};
+    for (size_t i = 0; i < 2; i++) {
+        expect_needs_rules(f, &commands[i], 12);
+    }
+    commands[0].acquire.facts.own.previous_s = INT64_MIN;
+    assert_false(fixture_command_is_taken(f, commands[0]));
+    commands[1].acquire.facts.gap.end_s = INT64_MAX;
+    assert_false(fixture_command_is_taken(f, commands[1]));
 }
 
 static void a_frame_has_a_bounded_number_of_zones(void **state)
@@ -259,6 +280,7 @@ int main(void)
         TEST(an_acquire_does_not_contradict_itself),
         TEST(a_tick_has_a_bounded_number_of_instants),
         TEST(local_times_need_rules_5),
+        TEST(own_firings_and_gaps_need_rules_12),
         TEST(a_frame_has_a_bounded_number_of_zones),
         TEST(a_report_has_a_bounded_message_and_a_reason_of_failure),
         TEST(facts_without_a_hash_leave_no_bytes),

@@ -1,4 +1,4 @@
-/* Constraints, declines, stops, reruns, halts, stages and reboots in entries, frames and snapshots. */
+/* Constraints, declines, stops, reruns, halts, stages, reboots and sides in entries, frames and snapshots. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -78,6 +78,24 @@ static const struct command script_commands[] = {
                                   .wants_firing = true, .lets_expire = true}},
 };
 
+/* Two hosts that declare different times ask for two firings each, in turns. */
+#define ASKS_EVERY(host, period_s, instant, at_s)                                                                      \
+    TEXT("c"), TEXT(host),                                                                                             \
+        .occurrence = TEXT(instant), .idempotency_key = TEXT(instant), .has_ttl = true, .ttl_ms = 90000,               \
+        .declaration =                                                                                                 \
+            &(const struct declaration){                                                                               \
+                .definition = {.every_ms = (period_s)*1000L, .timezone = TEXT("UTC"), .max_attempts = 1}},             \
+        .facts.hash = 1, .facts.own = {NOW_S + (at_s) - (period_s), NOW_S + (at_s), NOW_S + (at_s) + (period_s)}
+
+static const struct command side_commands[] = {
+    {COMMAND_ACQUIRE, .acquire = {ASKS_EVERY("a", 60, "2026-01-01T00:01:00Z", 60)}},
+    {COMMAND_ACQUIRE,
+     .acquire = {ASKS_EVERY("b", 90, "2026-01-01T00:01:30Z", 90), .facts.gap = {7, NOW_S, NOW_S + 60, NOW_S + 120}}},
+    {COMMAND_ACQUIRE, .acquire = {ASKS_EVERY("a", 60, "2026-01-01T00:02:00Z", 120)}},
+    {COMMAND_ACQUIRE, .acquire = {ASKS_EVERY("b", 90, "2026-01-01T00:03:00Z", 180)}},
+    {COMMAND_DELETE_TIMETABLE, .delete_timetable = {TEXT("c"), TEXT("a")}},
+};
+
 /* The commands of one feature version, and their golden files. */
 struct script {
     uint32_t rules_version;
@@ -94,6 +112,7 @@ static const struct script scripts[] = {
      "chunks_rounds"},
     {RULES_VERSION_PLANNED_EXPIRY, script_commands, sizeof script_commands / sizeof script_commands[0], "entry_scripts",
      "chunks_scripts"},
+    {RULES_VERSION_SIDES, side_commands, sizeof side_commands / sizeof side_commands[0], "entry_sides", "chunks_sides"},
 };
 #define N_SCRIPTS (sizeof scripts / sizeof scripts[0])
 
@@ -162,6 +181,8 @@ static struct lock_table *table_of_commands(struct fixture *f, const struct scri
         if (command.kind == COMMAND_PUT_TIMETABLE) {
             command.put_timetable.facts.declared_hash =
                 timetable_instants_hash(&command.put_timetable.declaration.definition);
+        } else if (command.kind == COMMAND_ACQUIRE && command.acquire.declaration != NULL) {
+            command.acquire.facts.declared_hash = timetable_instants_hash(&command.acquire.declaration->definition);
         }
         lock_table_apply(table, &next, &command, &result.outcome);
         assert_true(fixture_round_trip(f, &frame));

@@ -83,9 +83,13 @@ static void lists_are_bounded(void **state)
 {
     static struct firing_image firings[FIRINGS_MAX + 1];
     static const struct declarer_image declarers[LIMIT_DECLARERS + 1];
+    static struct side_image sides[LIMIT_SIDES + 1];
     struct chunks *f = *state;
     for (size_t i = 0; i <= FIRINGS_MAX; i++) {
         firings[i].count = 1;
+    }
+    for (size_t i = 0; i <= LIMIT_SIDES; i++) {
+        sides[i].holder = slice_of("h");
     }
     for (size_t over = 0; over < 2; over++) {
         struct schedule_image *schedule = fix_schedule(f);
@@ -95,6 +99,10 @@ static void lists_are_bounded(void **state)
         schedule = fix_schedule(f);
         schedule->timetable.declarers = declarers;
         schedule->timetable.n_declarers = LIMIT_DECLARERS + over;
+        assert_int_equal(load(f), over ? ERROR_CORRUPT : ERROR_NONE);
+        schedule = fix_schedule(f);
+        schedule->timetable.sides = sides;
+        schedule->timetable.n_sides = LIMIT_SIDES + over;
         assert_int_equal(load(f), over ? ERROR_CORRUPT : ERROR_NONE);
     }
 }

@@ -239,6 +239,15 @@ void firings_run(struct fixture *f, int64_t at_s, enum run_outcome outcome)
     expect_code(fixture_release(f, "job", token, (int)outcome), OUTCOME_DONE);
 }
 
+void firings_ask_as_side(struct fixture *f, int64_t every_s)
+{
+    const struct declaration declaration = {
+        .definition = every((struct timetable_definition){.every_ms = (uint64_t)every_s * 1000})};
+    struct command command = firings_acquire_command(f, (struct firing_ask){.declaration = &declaration});
+    command.acquire.facts.own = (struct own_firing){T0_S - every_s, T0_S, T0_S + every_s};
+    (void)fixture_apply(f, &command);
+}
+
 const struct outcome *firings_report(struct fixture *f, uint64_t token, enum run_outcome outcome,
                                      struct run_report report)
 {

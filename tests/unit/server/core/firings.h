@@ -48,6 +48,8 @@ const struct outcome *firings_delete(struct fixture *f, const char *holder, bool
 const struct outcome *firings_acquire(struct fixture *f, struct firing_ask ask);
 uint64_t firings_grant(struct fixture *f, struct firing_ask ask);            /* expects a grant; returns its token */
 void firings_run(struct fixture *f, int64_t at_s, enum run_outcome outcome); /* grants and releases */
+/* Declares a timetable whose period divides an hour, and asks for its firing at 0, so that it is stored as a side. */
+void firings_ask_as_side(struct fixture *f, int64_t every_s);
 const struct outcome *firings_report(struct fixture *f, uint64_t token, enum run_outcome outcome,
                                      struct run_report report);
 const struct outcome *firings_trigger(struct fixture *f, const char *key);

@@ -16,6 +16,7 @@
 
 static struct firing_image records[FIRINGS_MAX + 1];
 static struct declarer_image declarers[LIMIT_DECLARERS + 1];
+static struct side_image sides[LIMIT_SIDES + 1];
 
 /* Indexes into the specimen's ledger (newest first), and into its runs (oldest first). */
 enum { TRIGGER, RANGE, SHOWN };
@@ -128,6 +129,59 @@ static void images_out_of_bounds_are_refused(void **state)
     (void)state;
     static const struct change changes[] = {HOSTILE(CHANGE_ROW)};
     expect_hostile(specimen_open, changes, COUNT(changes));
+}
+
+/* The specimen has two sides. Further entries of `sides` are copies of the second. */
+static void sided_specimen_open(struct specimen *specimen)
+{
+    *specimen = (struct specimen){0};
+    firings_open(&specimen->f);
+    firings_ask_as_side(&specimen->f, 30);
+    firings_ask_as_side(&specimen->f, 60);
+    specimen_take(specimen);
+    assert_int_equal(specimen->image.timetable.n_sides, 2);
+    for (size_t i = 0; i <= LIMIT_SIDES; i++) {
+        sides[i] = specimen->image.timetable.sides[i > 0];
+    }
+    specimen->image.timetable.sides = sides;
+}
+
+#define UNSOUND_SIDES(X)                                                                                               \
+    X(sides_too_early, specimen->numbers.rules_version = RULES_VERSION_SIDES - 1)                                      \
+    X(too_many_sides, TIMETABLE.n_sides = LIMIT_SIDES + 1)                                                             \
+    X(side_without_attempts, sides[1].definition.max_attempts = 0)                                                     \
+    X(side_without_holder, sides[1].holder = NOTHING)                                                                  \
+    X(side_holder_too_long, sides[1].holder = long_slice(LIMIT_NAME_BYTES + 1))                                        \
+    X(side_without_first_firing, sides[1].first_s = 0)                                                                 \
+    X(side_asked_before_first, sides[1].first_s = T0_S + 1)                                                            \
+    X(side_asked_for_next, sides[1].next_s = T0_S)                                                                     \
+    X(side_next_after_never, sides[1].next_s = FIRING_NEVER_S + 1)                                                     \
+    X(side_asked_never, sides[1].asked_wall_ms = INT64_MAX)                                                            \
+    X(side_alternates_with_itself, sides[1].alternates_with = SIDE_BIT(1))                                             \
+    X(side_differs_from_no_side, sides[1].differs_from = SIDE_BIT(2))                                                  \
+    X(side_of_unknown_presence, sides[1].presence = (enum side_presence)(SIDE_RETURNED + 1))
+UNSOUND_SIDES(CHANGE_DEFINE)
+
+#define SOUND_SIDES(X)                                                                                                 \
+    X(all_sides, TIMETABLE.n_sides = LIMIT_SIDES)                                                                      \
+    X(side_with_window, sides[1].definition.window_ms = 1000)                                                          \
+    X(side_with_longest_holder, sides[1].holder = long_slice(LIMIT_NAME_BYTES))                                        \
+    X(side_asked_before, sides[1].first_s = T0_S - 60)                                                                 \
+    X(side_asked_later, sides[1].asked_s = T0_S + 59)                                                                  \
+    X(side_without_next, sides[1].next_s = FIRING_NEVER_S)                                                             \
+    X(side_asked_at_another_time, sides[1].asked_wall_ms = 1)                                                          \
+    X(side_alternates, sides[1].alternates_with = SIDE_BIT(0))                                                         \
+    X(side_differs, sides[1].differs_from = SIDE_BIT(0))                                                               \
+    X(side_has_returned, sides[1].presence = SIDE_RETURNED)
+SOUND_SIDES(CHANGE_DEFINE)
+
+static void only_sound_sides_are_loaded(void **state)
+{
+    (void)state;
+    static const struct change unsound[] = {UNSOUND_SIDES(CHANGE_ROW)};
+    static const struct change sound[] = {SOUND_SIDES(CHANGE_ROW)};
+    expect_hostile(sided_specimen_open, unsound, COUNT(unsound));
+    expect_sound(sided_specimen_open, sound, COUNT(sound));
 }
 
 static void old_specimen_open(struct specimen *specimen)
@@ -523,6 +577,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(images_out_of_bounds_are_refused),
+        cmocka_unit_test(only_sound_sides_are_loaded),
         cmocka_unit_test(an_older_feature_version_refuses_the_newer_state),
         cmocka_unit_test(a_declaration_out_of_bounds_names_the_field),
         cmocka_unit_test(a_trigger_out_of_bounds_is_refused),

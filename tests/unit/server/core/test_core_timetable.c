@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "firings.h"
+#include "specimen.h"
 
 #include <stdio.h>
 
@@ -46,12 +47,11 @@ static void the_latest_declaration_wins_and_the_conflict_is_reported(void **stat
     struct declaration other = every_s(30);
     other.keeps_existing = true;
     const struct firing_ask ask = {.holder = "h2", .declaration = &other};
-    assert_int_equal(firings_acquire(&f, ask)->notes.declaration, DECLARATION_DIFFERS);
-    assert_int_equal(firings_acquire(&f, ask)->notes.n_conflicts, 1);
+    assert_int_equal(firings_put(&f, "h2", other)->notes.declaration, DECLARATION_DIFFERS);
+    assert_int_equal(firings_put(&f, "h2", other)->notes.n_conflicts, 1);
     expect_text(f.outcome.notes.conflicts[0], "h2");
     expect_firing_events("conflict h2");
-    other.keeps_existing = false;
-    expect_code(firings_acquire(&f, ask), OUTCOME_LOCK_HELD);
+    expect_code(firings_acquire(&f, ask), OUTCOME_DONE); /* an acquire's other times replace it all the same */
     assert_int_equal(f.outcome.notes.declaration, DECLARATION_DECLARED);
     expect_text(f.outcome.notes.conflicts[0], "h1");
     expect_firing_events("timetable, conflict h2");
@@ -178,6 +178,25 @@ static void declarers_are_bounded_and_go_stale(void **state)
     assert_int_equal(f.outcome.timetable->n_declarers, 1);
     assert_true(firings_delete(&f, "new", false)->is_timetable_gone);
     fixture_close(&f);
+}
+
+static void the_side_that_is_due_first_makes_room_for_a_new_one(void **state)
+{
+    (void)state;
+    static const int64_t periods_s[LIMIT_SIDES] = {60, 120, 30, 180, 240, 300};
+    static struct specimen specimen;
+    firings_open(&specimen.f);
+    for (size_t i = 0; i < LIMIT_SIDES; i++) {
+        firings_ask_as_side(&specimen.f, periods_s[i]);
+    }
+    firings_ask_as_side(&specimen.f, 10);
+    specimen_take(&specimen);
+    const struct timetable_image *timetable = &specimen.image.timetable;
+    assert_int_equal(timetable->n_sides, LIMIT_SIDES);
+    for (size_t i = 0; i < LIMIT_SIDES; i++) {
+        assert_int_equal(timetable->sides[i].definition.every_ms, 1000 * (periods_s[i] == 30 ? 10 : periods_s[i]));
+    }
+    specimen_close(&specimen);
 }
 
 static void an_abandoned_timetable_lapses_after_forty_days(void **state)
@@ -429,6 +448,7 @@ int main(void)
         cmocka_unit_test(a_change_drops_only_recent_open_firings),
         cmocka_unit_test(the_last_declarer_withdraws_the_timetable_and_the_ledger_stays),
         cmocka_unit_test(declarers_are_bounded_and_go_stale),
+        cmocka_unit_test(the_side_that_is_due_first_makes_room_for_a_new_one),
         cmocka_unit_test(an_abandoned_timetable_lapses_after_forty_days),
         cmocka_unit_test(a_definition_has_its_bounds),
         cmocka_unit_test(timetables_are_bounded_and_found_by_due_and_by_id),

@@ -50,10 +50,8 @@ struct row {
 
 static const struct row rows[] = {
     {NULL, "", NULL, {.state = JOB_OK, WITH_AGENT}},
-    {"host is outdated",
-     "baton schedule get j",
-     NULL,
-     {.state = JOB_FAILING, .cause.kind = CAUSE_OUTDATED, WITH_AGENT}},
+    {"hosts disagree", "baton schedule get j", NULL, {.state = JOB_FAILING, .cause.kind = CAUSE_SIDES, WITH_AGENT}},
+    {"hosts disagree", "baton schedule get j", NULL, {.state = JOB_FAILING, .cause.kind = CAUSE_RUNS_TWICE}},
 
     /* Pauses and drains restrict the advice of every rule. */
     {NULL, "", "baton resume j", {.state = JOB_PAUSED, .freeze.scope = S("j")}},
