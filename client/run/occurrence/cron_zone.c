@@ -96,8 +96,8 @@ bool cron_zone_name(char name[ZONE_NAME_BYTES], const char **source, char *why, 
 
 /* The marker "DST=cron" makes a cron expression handle daylight saving time as the cron daemon does. It is added only
  * to expressions whose minute or hour field begins with a wildcard, because for the others BusyBox's cron behaves
- * differently from Debian's and cronie. It is added only near a clock change, as in earlier releases: hosts that declare
- * different texts for the same job are in conflict. */
+ * differently from Debian's and cronie. It is added only near a clock change, as in earlier releases: hosts that
+ * declare different texts for the same job are in conflict. */
 bool cron_zone_mark_dst(struct timetable *timetable, const char *text, int64_t now_s,
                         char marked[TIMETABLE_MARKED_BYTES])
 {
