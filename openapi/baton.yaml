@@ -4524,8 +4524,8 @@ components:
         code: timetable_outdated
         detail: >-
           host-a ran the job at 2027-03-02T03:00:00Z. The timetable in force is '0 3 * * *' in UTC, but this host has '0 5 * * *'
-          in UTC. Correct the job wherever its time is wrong. If this host is right, run: baton schedule set nightly --enforced
-          --cron '0 5 * * *' --timezone UTC
+          in UTC. Correct the job wherever its time is wrong. If this host is right, enforce its time, and then also every later
+          move: baton schedule set nightly --enforced --cron '0 5 * * *' --timezone UTC
     outside_window:
       summary: The firing's window has closed
       value:

@@ -135,7 +135,7 @@ enum baton_status ask_send(struct ask *ask, struct run *run, uint64_t wait_ms)
     return take_reply(ask, run);
 }
 
-void ask_declare(struct run *run)
+void ask_declare(struct run *run, bool precedes_acquire)
 {
     char path[sizeof "/schedules//timetable" + BATON_NAME_MAX];
     if (run->options.keeps_timetable || !name_is_schedule(run->options.schedule)) {
@@ -143,6 +143,9 @@ void ask_declare(struct run *run)
     }
     (void)snprintf(path, sizeof path, "/schedules/%s/timetable", run->options.schedule);
     json_t *body = acquire_body_timetable(&run->naming.declaration, baton_holder(run->client));
+    if (precedes_acquire) { /* otherwise the service couldn't refuse this host for having other times than the rest */
+        (void)json_object_set_new(body, "replace", json_false());
+    }
     if (run->options.spec.has_expected_every) {
         (void)json_object_set_new(body, "expected_every_ms",
                                   json_integer((json_int_t)run->options.spec.expected_every_ms));

@@ -31,7 +31,7 @@ enum baton_status ask_send(struct ask *ask, struct run *run, uint64_t wait_ms);
 enum baton_status ask_adopt(struct ask *ask, struct run *run);
 
 /* Sends the job's timetable to the service without requesting the lock. Does nothing with --keep-timetable, or if the
- * schedule id is invalid. */
-void ask_declare(struct run *run);
+ * schedule id is invalid. With `precedes_acquire`, replacing a different timetable is left to that acquire. */
+void ask_declare(struct run *run, bool precedes_acquire);
 
 #endif

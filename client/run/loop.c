@@ -313,7 +313,7 @@ void run_loop(struct run *run)
     } else if (run_left_ms(run) == 0 || run->options.spec.has_expected_every) {
         /* An acquire normally declares the timetable. A separate request is needed if no acquire will be sent because
          * the window has closed, and for --expected-every, which an acquire can't carry. */
-        ask_declare(run);
+        ask_declare(run, run_left_ms(run) != 0);
     }
     for (;;) {
         const struct firing_host host = {.is_cancelled = control_poll(&run->control), .now = clock_now()};

@@ -473,8 +473,8 @@ static void write_outdated(const struct acquire_command *acquire, const struct t
     timetable_append_times(detail, &in_force->plan.definition);
     buffer_printf(detail, ", but this host has ");
     timetable_append_times(detail, own);
-    buffer_printf(detail,
-                  ". Correct the job wherever its time is wrong. If this host is right, run: baton schedule set ");
+    buffer_printf(detail, ". Correct the job wherever its time is wrong. If this host is right, enforce its time, "
+                          "and then also every later move: baton schedule set ");
     shell_append_word(detail, acquire->schedule_id);
     buffer_printf(detail, " --enforced");
     if (own->every_ms != 0) {

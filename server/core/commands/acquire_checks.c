@@ -357,7 +357,9 @@ static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct o
     return acquire_refuses_doubt(acquisition);
 }
 
-/* ---- the firing of an outdated host ---- */
+/* ---- a firing that only the host's own timetable has ---- */
+
+/* A host is called outdated here if the judgement of its declaration refuses it such a firing (ledger/declare.h). */
 
 static bool is_from_outdated_host(const struct acquisition *acquisition)
 {
@@ -387,13 +389,14 @@ static bool acquire_refuses_named_stray(struct acquisition *acquisition, int64_t
 }
 
 /* Checks the instant that a host names itself, if the host is outdated. The leader may have evaluated another timetable
- * than the one in force, because it didn't know of an entry in flight. The client must then retry. */
+ * than the one in force, because it didn't know of an entry in flight. The client must then retry, both if
+ * the host is outdated now and if it was when the leader computed the facts. */
 static bool acquire_refuses_stray(struct acquisition *acquisition)
 {
     const struct firing_facts *facts = &acquisition->command->facts;
     if (facts->hash != 0 && !firing_facts_hold(&acquisition->draft->image, facts)) {
-        bool was_overtaken = facts->stray_s != 0 && acquisition->table->numbers.rules_version >= RULES_VERSION_SIDES;
-        return refuse_if(was_overtaken || is_from_outdated_host(acquisition), acquisition, OUTCOME_NOT_READY);
+        bool was_outdated = facts->stray_s != 0 && acquisition->table->numbers.rules_version >= RULES_VERSION_SIDES;
+        return refuse_if(was_outdated || is_from_outdated_host(acquisition), acquisition, OUTCOME_NOT_READY);
     }
     int64_t stray_s = find_stray_s(acquisition);
     return refuse_if(stray_s != 0 && ledger_find_granted(acquisition->draft, stray_s) == NULL, acquisition,
