@@ -365,6 +365,21 @@ SCENARIO(a_host_that_names_its_firings_in_another_way_is_a_problem_in_the_second
     expect_json(http("GET /status/job"), "{'state': 'ok'}");
 }
 
+/* For that option, `baton run` sends its timetable in a PUT before it asks. */
+SCENARIO(a_later_host_with_expected_every_is_refused_too)
+{
+    program_install("a", "task", MINUTE_MS, 0);
+    program_install("b", "task", MINUTE_MS, 0);
+    for (int hour = 3; hour <= 6; hour++) {
+        advance_to(format("0%d:10", hour));
+        process_wait(baton_start("a", "run job --cron '10 * * * *' --timezone UTC -- task"), 2 * MINUTE_MS);
+        advance_to(format("0%d:20", hour));
+        process_wait(baton_start("b", "run job --cron '20 * * * *' --timezone UTC --expected-every 2h -- task"),
+                     2 * MINUTE_MS);
+    }
+    expect_int(execution_count("task"), 5); /* both hosts in the first hour, and then only a */
+}
+
 /* ---- agents ---- */
 
 SCENARIO(a_job_moves_from_hourly_to_daily_while_an_old_agent_asks_once_more_and_dies)
@@ -375,7 +390,7 @@ SCENARIO(a_job_moves_from_hourly_to_daily_while_an_old_agent_asks_once_more_and_
     agent_reload(moved, JOB("20 7 * * *"));
     advance_to("05:10");
     agent_kill(old);
-    advance_to("07:25");
+    advance_to("07:15");
     expect_json(timetable_of("job"), "{'cron': '20 7 * * *'}");
     expect_json(http("GET /status/job"), "{'state': 'ok'}");
     advance_to("07:25+1d");
