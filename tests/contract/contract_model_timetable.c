@@ -306,7 +306,7 @@ void model_put_timetable(struct contract_model *model, const struct contract_com
     if (!model_text_equal(answer->code, "done")) {
         return;
     }
-    has_changed = model_declare(model, &spelled, &answer->notes) || has_changed;
+    has_changed = model_declare(model, command, &answer->notes) || has_changed;
     has_changed = (is_resolved && model_record_statement(model, command)) || has_changed;
     model_note_conflicts(model, model_schedule(model, command->name), &answer->notes);
     const char *status = answer->notes.declaration;

@@ -58,13 +58,14 @@ static bool differs(void *arg, const struct contract_step *steps, size_t n_steps
     return !are_equal;
 }
 
-/* Runs seeds until one fails, and shrinks that seed's steps. */
+/* Runs seeds until one fails, and shrinks that seed's steps. It uses a released feature version, because the steps that
+ * are drawn for the newest one change with every new rule. */
 static void find_shortest(struct contract_steps *steps)
 {
     struct contract_tally tally = {.steps = 0};
     size_t tries = 0;
     uint64_t seed = 1;
-    while (contract_run_seed(seed++, (struct contract_profile){.rules = CONTRACT_RULES}, RUN_STEPS, steps, &tally)) {
+    while (contract_run_seed(seed++, (struct contract_profile){.rules = 11}, RUN_STEPS, steps, &tally)) {
         contract_steps_close(steps);
         assert_true(seed < 20);
     }
