@@ -10,7 +10,7 @@
 /* The causes that describe a job's present state, not a firing. */
 #define CAUSES_PRESENT                                                                                                 \
     (CAUSE_BIT(CAUSE_NO_HOST) | CAUSE_BIT(CAUSE_HOST_DOWN) | CAUSE_BIT(CAUSE_OVERRUN) | CAUSE_BIT(CAUSE_OVERDUE) |     \
-     CAUSE_BIT(CAUSE_OUTDATED))
+     CAUSE_BIT(CAUSE_DISAGREEMENT) | CAUSE_BIT(CAUSE_RUNS_TWICE))
 
 enum cause {
     CAUSE_EXIT_CODE,
@@ -36,7 +36,8 @@ enum cause {
     CAUSE_HOST_DOWN,
     CAUSE_OVERRUN,
     CAUSE_OVERDUE,
-    CAUSE_OUTDATED,
+    CAUSE_DISAGREEMENT,
+    CAUSE_RUNS_TWICE, /* never true, because every simulated host names its firings after its timetable */
     CAUSE_STAGE,
     CAUSE_REBOOTING,
     CAUSE_UNVERIFIED,

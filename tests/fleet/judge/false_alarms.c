@@ -132,8 +132,8 @@ static struct evidence job_find_evidence(const struct history *history, int inde
         evidence_add_firing(history, &evidence, &job->firings[i]);
     }
     struct spans unsettled = spans_invert(history->arena, job->settled);
-    /* A host can be outdated only while the job's hosts disagree on its definition. */
-    evidence.causes[CAUSE_OUTDATED] = spans_prolong(history->arena, unsettled, GRACE_MS);
+    /* Hosts can disagree about the time only while their definitions of the job differ. */
+    evidence.causes[CAUSE_DISAGREEMENT] = spans_prolong(history->arena, unsettled, GRACE_MS);
     for (size_t i = 0; i < unsettled.count; i++) {
         /* Every job's definition is unsettled at first. If the job didn't fire in that first period, causes that claim
          * an unrequested firing are false. */
