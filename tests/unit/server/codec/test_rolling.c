@@ -93,7 +93,7 @@ static const struct command side_commands[] = {
      .acquire = {ASKS_EVERY("b", 90, "2026-01-01T00:01:30Z", 90), .facts.gap = {7, NOW_S, NOW_S + 60, NOW_S + 120}}},
     {COMMAND_ACQUIRE, .acquire = {ASKS_EVERY("a", 60, "2026-01-01T00:02:00Z", 120)}},
     {COMMAND_ACQUIRE, .acquire = {ASKS_EVERY("b", 90, "2026-01-01T00:03:00Z", 180)}},
-    {COMMAND_DELETE_TIMETABLE, .delete_timetable = {TEXT("c"), TEXT("a")}},
+    {COMMAND_DELETE_TIMETABLE, .delete_timetable = {TEXT("c"), .holder = TEXT("a")}},
 };
 
 /* The commands of one feature version, and their golden files. */
