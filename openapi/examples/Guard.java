@@ -21,7 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
@@ -47,6 +46,7 @@ public final class Guard {
     static final int USAGE = 64, SKIPPED = 75, LOST = 76, NOT_GRANTED = 125, TERMINATED = 143; // exit codes; any other one is the command's
 
     static HttpClient client;
+    static volatile boolean isSignalled;
     static final AtomicInteger TURN = new AtomicInteger(); // which endpoint is asked
 
     record Lock(String schedule_id, String holder, long token, long ttl_ms, long remaining_ms, Instant acquired_at,
@@ -222,9 +222,8 @@ public final class Guard {
         builder.environment().put("BATON_TOKEN", "" + held.token); // let what it writes to refuse a smaller one
         // The hook comes before the start, so that no signal leaves the command unguarded.
         CompletableFuture<Process> started = new CompletableFuture<>();
-        AtomicBoolean isSignalled = new AtomicBoolean();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> { // SIGHUP, SIGINT and SIGTERM
-            isSignalled.set(true);
+            isSignalled = true;
             started.thenAccept(running -> end(running, false));
             try {
                 new CountDownLatch(1).await(PATIENCE_MS + GRACE_MS, TimeUnit.MILLISECONDS); // main() halts before
@@ -243,13 +242,18 @@ public final class Guard {
                 return null;
             }
         }
-        return isSignalled.get() && process.exitValue() == 0 ? TERMINATED : process.exitValue(); // it was cut off
+        return process.exitValue();
     }
 
     static String form(Map<String, String> fields) {
         return fields.entrySet().stream()
                 .map(field -> field.getKey() + "=" + URLEncoder.encode(field.getValue(), StandardCharsets.UTF_8))
                 .collect(Collectors.joining("&"));
+    }
+
+    /** The result of a command that this program has stopped. */
+    static String stopped(String reason, String cause) {
+        return form(Map.of("outcome", "failed", "reason", reason, "message", "Guard.java stopped the job: " + cause));
     }
 
     static boolean isErrorOutputATerminal() throws IOException {
@@ -299,8 +303,14 @@ public final class Guard {
         }
         if (code == null) {
             System.err.println("schedule " + schedule + ": the lock is lost, and the command was stopped");
-            held.release("outcome=failed", PATIENCE_MS); // without this report, the expiry counts as a failure too
+            // Without this report, the expiry counts as a failure too.
+            held.release(stopped("interrupted", "the lock is lost"), PATIENCE_MS);
             return LOST;
+        }
+        if (isSignalled) {
+            code = code == 0 ? TERMINATED : code; // it was cut off
+            held.release(stopped("interrupted", "a signal arrived") + "&exit_code=" + code, RELEASE_PATIENCE_MS);
+            return code;
         }
         held.release("exit_code=" + code, RELEASE_PATIENCE_MS);
         return code;

@@ -5,6 +5,10 @@
 #
 # It renews the lock while the command or its background work runs, stops them if the lock is lost, and reports the exit code.
 # Needs any sh on Linux, curl and setsid. README.md beside it has the settings and the exit codes.
+
+# An assignment in this script also changes the environment's variable of that name, so the command gets this copy.
+# shellcheck disable=SC3045 # only bash needs -n, for its read-only variables
+restore_environment=$(command export -n SHELLOPTS BASHOPTS PPID UID EUID 2>/dev/null; export -p)
 set -fu
 
 USAGE=64 SKIPPED=75 LOST=76 TOO_LONG=124 NOT_GRANTED=125 NOT_FOUND=127 TERMINATED=143 # exit codes, besides the command's
@@ -115,7 +119,7 @@ find_zone() {
     '' | /etc/localtime) ;;
     *) zone_name "${variable#:}" && return ;;
     esac
-    for name in $(readlink /etc/localtime) $(readlink -f /etc/localtime) $(head -n 1 /etc/timezone 2>/dev/null); do
+    for name in $(readlink /etc/localtime) $(readlink -f /etc/localtime) $(head -n 1 /etc/timezone 2>/dev/null) UTC; do
         name=$(zone_name "$name")
         case $name in
         /* | .*) continue ;;
@@ -244,6 +248,14 @@ can_start() {
     esac
 }
 
+# Runs in a subshell. BATON_TOKEN, the fencing token, is the only change to the command's environment.
+become_command() {
+    set +fu # bash may export its options
+    eval "$restore_environment
+        export BATON_TOKEN=$token"
+    exec setsid "$@"
+}
+
 # processes PID_PATTERN: prints the /proc/PID/stat of those in the command's session. Zombies don't count, because in a container
 # nobody may reap them.
 processes() (
@@ -253,10 +265,11 @@ processes() (
 )
 
 # Sets $work to the session's processes, or fails if none is left. While the first of them lives, it reads only that one's file.
-# It searches twice, because a search misses a process that forks and exits meanwhile.
+# It searches twice, because a search misses a process that forks and exits meanwhile. A `sleep`, as a watchdog leaves it, is no
+# work: a shell that waits for it counts itself.
 has_work() {
     for pattern in "${work%% *}" '[0-9]*' '[0-9]*'; do
-        work=$(processes "$pattern")
+        work=$(processes "$pattern" | LC_ALL=C grep -v '^[0-9]* (sleep) ')
         [ -z "$work" ] || return 0
     done
     return 1
@@ -280,21 +293,22 @@ stop_all() {
     signal_all KILL
 }
 
-# give_up CODE CAUSE WHAT: stops everything, and ends the run as a failure.
+# give_up CODE REASON CAUSE WHAT: stops everything, and ends the run as a failure. The record gets the API's REASON, and CAUSE.
 give_up() {
     stop_all
-    say "schedule $schedule: $2, and $3 was stopped"
+    say "schedule $schedule: $3, and $4 was stopped"
+    failure="outcome=failed&reason=$2&message=$(printf 'guard.sh stopped the job: %s' "$3" | tr ' ' +)"
     if [ "$1" = $LOST ]; then
-        release "$patience_ms" outcome=failed # without this report, the expiry counts as a failure too
+        release "$patience_ms" "$failure" # without this report, the expiry counts as a failure too
     else
-        release "$RELEASE_PATIENCE_MS" "exit_code=$1"
+        release "$RELEASE_PATIENCE_MS" "$failure&exit_code=$1"
     fi
     exit "$1"
 }
 
 # keep_lock WHAT: waits a moment, and renews the lock when that is due.
 keep_lock() {
-    [ "$(now_ms)" -lt "$stop_at_ms" ] || give_up $LOST 'the lock is lost' "$1"
+    [ "$(now_ms)" -lt "$stop_at_ms" ] || give_up $LOST interrupted 'the lock is lost' "$1"
     [ "$(now_ms)" -lt "$renew_at_ms" ] || renew
     sleep 0.2
 }
@@ -314,8 +328,8 @@ watch_background() {
     while has_work; do
         name=${work#*\(}
         what="the command's background work (${name%%\)*})"
-        [ -z "$signalled" ] || give_up $TERMINATED 'a signal arrived' "$what"
-        [ "$(now_ms)" -lt "$limit_ms" ] || give_up $TOO_LONG 'an hour has passed' "$what"
+        [ -z "$signalled" ] || give_up $TERMINATED interrupted 'a signal arrived' "$what"
+        [ "$(now_ms)" -lt "$limit_ms" ] || give_up $TOO_LONG max_runtime 'an hour has passed' "$what"
         keep_lock "$what"
     done
 }
@@ -376,13 +390,14 @@ if ! can_start "$1"; then
     fail $NOT_FOUND "schedule $schedule: $1 is not found, or not executable"
 fi
 
-# BATON_TOKEN is the fencing token. Without the redirections, a background command would read from /dev/null.
-{ BATON_TOKEN=$token setsid "$@" <&3 3<&- & } 3<&0
+# Without the redirections, a background command would read from /dev/null.
+{ become_command "$@" <&3 3<&- & } 3<&0
 job=$! work=$!
 watch_command
 wait "$job"
 code=$?
-[ "$code" != 0 ] || [ "$signalled" != forwarded ] || give_up $TERMINATED 'a signal arrived' 'the command'
-if [ "$code" = 0 ]; then watch_background; else stop_all; fi
+[ "$signalled" != forwarded ] || give_up $((code == 0 ? TERMINATED : code)) interrupted 'a signal arrived' 'the command'
+[ "$code" != 0 ] || watch_background
+stop_all
 release "$RELEASE_PATIENCE_MS" "exit_code=$code"
 exit "$code"

@@ -227,6 +227,18 @@ def test_each_sample_sends_the_zone_of_its_host_and_never_guesses():
 
 
 @marks.root
+def test_guard_sh_recognizes_utc_without_its_name() -> None:
+    node = shared_cluster().nodes[0]
+    for stale_name in ("", "Europe/Berlin\n"):
+        for localtime in (pathlib.Path("/usr/share/zoneinfo/UTC").read_bytes(), b""):
+            host, job = create_host({"etc/timezone": stale_name}), Job(GUARD_LINE)
+            (host / "etc/localtime").write_bytes(localtime)
+            remove = "" if localtime else "rm /etc/localtime; "
+            equal(run(f"unset TZ; {remove}{job.command('first', node.http_port)}", host), (0, ""), f"{remove}{stale_name}")
+            equal(job.timetable(node)["timezone"], "UTC", "the zone")
+
+
+@marks.root
 def test_guard_sh_sends_the_zone_of_the_cron_daemon():
     require_cron()
     node = shared_cluster().nodes[0]

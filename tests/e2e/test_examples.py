@@ -198,6 +198,11 @@ class Scene:
         guard.process.send_signal(signal.SIGTERM)
         guard.end(code)
         equal((guard.read("ended"), last_run(self.node, guard)["outcome"]), ("TERM\n", "failed"), guard.language)
+        self.is_recorded_as_stopped(guard, "interrupted", "a signal arrived")
+
+    def is_recorded_as_stopped(self, guard: Guard, reason: str, cause: str) -> None:
+        problem = self.node.request("GET", f"/status/{guard.schedule}").json["last_problem"]
+        equal((problem["reason"], problem["message"].partition(" ")[2]), (reason, f"stopped the job: {cause}"), guard.language)
 
     def passes_on_its_failure_after_a_signal(self, guard):
         self.is_told_to_end(guard, 3)
@@ -208,6 +213,7 @@ class Scene:
         guard.end(LOST)
         equal(guard.read("ended"), "TERM\n", guard.language)
         equal(self.node.status(guard.schedule).json["held"], False, f"{guard.language} gave its slot back")
+        check(last_run(self.node, guard)["message"].endswith("stopped the job: the lock is lost"), f"the message of {guard.language}")
 
     def has_its_work_stopped(self, guard: Guard, code: int, cause: str, outcome: str) -> None:
         said = guard.end(code)
@@ -323,6 +329,34 @@ def test_guard_sh_uses_the_client_file_only_for_the_endpoints_that_it_lists():
     equal(guard(unique("example")).returncode, USAGE, "a client file that anybody can change")
 
 
+def run_under_guard_sh(shell: list[str], command: list[str], variables: dict[str, str]) -> str:
+    """The output of a command that has to succeed."""
+    environment = {**variables, **harness.NO_CLIENT_FILE, "BATON_ENDPOINT": f"http://127.0.0.1:{harness.shared_cluster().nodes[0].http_port}"}
+    guard = [*shell, "guard.sh", unique("example"), "--cron", "@yearly", "--timezone", "UTC", "--", *command]
+    done = subprocess.run(guard, cwd=HERE, env={**environment, "PATH": os.environ["PATH"]}, capture_output=True, text=True, timeout=60, check=False)
+    equal((done.returncode, done.stderr), (0, ""), f"guard.sh under {shell}")
+    return done.stdout
+
+
+def test_guard_sh_leaves_the_environment_of_the_command_alone() -> None:
+    """Every word of the script is tried as a variable, apart from those that it or the shell reads."""
+    words = set(re.findall(r"\b[A-Za-z]\w+", pathlib.Path(HERE, "guard.sh").read_text("utf-8")))
+    names = {word for word in words if not re.fullmatch(r"BATON_.*|PATH|LC_ALL|.*OPTS|PPID|E?UID", word)}
+    variables = {name: f"{name}'s \"own\" $value * \\\n…\n" for name in names}
+    for shell in (["sh"], ["bash"], ["bash", "--posix"]):
+        printed = run_under_guard_sh(shell, ["env", "-0"], {**variables, "SHELLOPTS": "hashall"})
+        seen = dict(entry.split("=", 1) for entry in printed.split("\0")[:-1])
+        equal({name: seen[name] for name in seen.keys() & names}, variables, f"the variables under {shell}")
+        check("noglob" not in seen["SHELLOPTS"], f"the options under {shell}")
+        printed = run_under_guard_sh(shell, ["env"], {})
+        equal({line.partition("=")[0] for line in printed.splitlines()} & names, set(), f"new variables under {shell}")
+
+
+def test_guard_sh_stops_a_leftover_sleep_but_waits_for_a_shell_that_sleeps() -> None:
+    """The `sleep` has the command's output open, so the output ends only if it is stopped."""
+    equal(run_under_guard_sh(["sh"], ["sh", "-c", "sleep 100 & (sleep 1; echo finished) &"], {}), "finished\n", "the output")
+
+
 def at_once(*steps):
     """Each step (a method, its guards, and what else it takes) for all its guards, all beside one another."""
     calls = [(method, guard, more) for method, guards, *more in steps for guard in guards]
@@ -368,6 +402,7 @@ def test_guard_sh_succeeds_only_when_the_background_work_has_ended() -> None:
         endless.command[1] = endless.path("guard.sh")
         pathlib.Path(endless.command[1]).write_text(pathlib.Path(HERE, "guard.sh").read_text("utf-8").replace("=3600000", "=0"), "utf-8")
         scene.has_its_work_stopped(endless.start(), TOO_LONG, "an hour", "failed")
+        scene.is_recorded_as_stopped(endless, "max_runtime", "an hour has passed")
         scene.has_its_work_stopped(revoked, LOST, "the lock is lost", "revoked")
 
 
