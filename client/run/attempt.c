@@ -177,8 +177,11 @@ static struct job_result execute(struct attempt *attempt)
         .wait_ms = CLOCK_HOUR_MS,
         .output_fds = run->relay.shared != NULL ? run->relay.fds : NULL,
     };
+    /* A failed command's daemons must not run beside the next try. */
+    bool is_last_try = run->report.attempts > spec->retry && run->grant.attempts_left == 0;
     for (int code = 0; spec->children == CHILDREN_WAIT && code < JOB_EXIT_CODES; code++) {
         job.waits_after[code] = spec_is_success(spec, code);
+        job.spares_after[code] = job.waits_after[code] || is_last_try;
     }
     struct job_result result = run_job(attempt, job);
     if (result.end == JOB_EXITED && result.work[0] != 0 && run->control.stop_signal != 0) {

@@ -220,7 +220,7 @@ class Relay:
 
     def hand_over(self):
         """The second holder waits for the lock, runs its job and ends: the first one's may not have written meanwhile."""
-        second = self._run("second", 10, None, ["--ttl", "60s", "--wait", "60s"])
+        second = self._run("second", 10, None, ["--ttl", "60s", "--wait", "60s", "--children", "stop"])
         equal(second.wait(60), 0, second.err)
         tokens = self.tokens()
         equal(tokens, sorted(tokens), f"{self.schedule}: tokens in the journal, in the order of writing")

@@ -142,6 +142,29 @@ def test_by_default_a_run_succeeds_only_once_its_background_work_has_finished() 
         equal("the background work of sh (timeout" in shown, code != 0, shown)
 
 
+def test_a_daemon_lives_on_unless_another_try_can_follow() -> None:
+    cases = [
+        (0, 2, ["--retry", "1"], [True]),
+        (3, 1, [], [True]),
+        (3, 1, ["--retry", "1"], [False, True]),
+        (3, 2, [], [False]),
+        (0, 1, ["--children", "stop"], [False]),
+    ]
+    daemon = f"echo $$ >>pids; {GATE} go && seq 100000 && seq 100000 >&2 && touch printed"
+    for code, attempts, more, expected in cases:
+        name = unique("daemon")
+        baton("schedule", "set", name, "--max-attempts", str(attempts), env=service())
+        with open_directory() as home:
+            (home / "daemon").write_text(daemon, encoding="utf-8")
+            script = f"setsid -f sh daemon; {GATE} pids; exit {code}"
+            options = ["--ttl", "1m", "--occurrence", "2027-01-01", "--report-output", "--directory", str(home), *more]
+            equal(Run(shared_cluster().nodes[0], name, "sh", "-c", script, options=options).process.wait(30), code, "the exit code")
+            equal([is_alive(int(pid)) for pid in lines_of(home / "pids")], expected, f"the daemons after exit {code} with {attempts} attempts and {more}")
+            (home / "go").touch()
+            if expected[-1]:
+                wait_for((home / "printed").exists, "the daemon can still print")
+
+
 def test_a_crontab_may_set_children_and_drain() -> None:
     short, long = unique("short"), unique("long")
     crontab = (f"# baton defaults: children=stop\n# baton: schedule={short}\n@manual sleep 60 & echo $! >short; exit 3\n"

@@ -137,7 +137,7 @@ void cgroup_dissolve(const struct cgroup *cgroup)
 }
 
 /* Removes the enclosing cgroups that belong to other baton jobs and are empty. Such a group remains if this process was
- * left running by another job (`keeps_children`): that job could not remove its group while this job's group was inside
+ * left running by another job: that job could not remove its group while this job's group was inside
  * it. */
 static void remove_empty_parents(struct cgroup *cgroup)
 {

@@ -62,11 +62,11 @@ static uint64_t later(uint64_t ns, uint64_t ms)
     return ms < (UINT64_MAX - ns) / NS_PER_MS ? ns + ms * NS_PER_MS : UINT64_MAX;
 }
 
-bool guard_awaits_work(const struct guard_shared *shared, const bool waits_after[JOB_EXIT_CODES])
+bool guard_has_exited_with(const struct guard_shared *shared, const bool codes[JOB_EXIT_CODES])
 {
     bool has_ended = atomic_load(&shared->ended_ns) != 0;
     int status = atomic_load(&shared->status);
-    return has_ended && WIFEXITED(status) && waits_after[WEXITSTATUS(status)];
+    return has_ended && WIFEXITED(status) && codes[WEXITSTATUS(status)];
 }
 
 void guard_give_reason(struct guard_shared *shared, enum job_end reason)
@@ -93,7 +93,9 @@ uint64_t guard_kill_below(struct guard_ending *ending, struct guard_shared *shar
         uint64_t deadline = atomic_load(&shared->deadline_ns);
         ending->give_up_ns = later(deadline > now ? deadline : now, GIVE_UP_MS);
     }
-    cgroup_kill(cgroup);
+    if (tree->session == 0) { /* the cgroup also contains the daemons */
+        cgroup_kill(cgroup);
+    }
     unsigned lived = tree_kill(tree, root);
     unsigned round = ending->rounds++;
     if (lived == 0) {
@@ -226,17 +228,43 @@ static uint64_t guard_kill(struct guard *guard)
 
 /* ---- the inner guard ---- */
 
-static bool inner_may_keep(const struct guard_shared *shared)
+static bool inner_has_exited_by_itself(const struct guard *guard)
 {
-    return atomic_load(&shared->keeps_children) && atomic_load(&shared->reason) == GUARD_NO_REASON &&
+    const struct guard_shared *shared = guard->shared;
+    return !atomic_load(&shared->keeps_nothing) && atomic_load(&shared->reason) == GUARD_NO_REASON &&
            WIFEXITED(atomic_load(&shared->status));
+}
+
+static bool inner_may_keep(const struct guard *guard)
+{
+    return guard->setup->options.keeps_children && inner_has_exited_by_itself(guard);
+}
+
+static bool inner_may_spare(const struct guard *guard)
+{
+    return guard_has_exited_with(guard->shared, guard->setup->options.spares_after) &&
+           inner_has_exited_by_itself(guard);
+}
+
+static bool inner_awaits_work(const struct guard *guard)
+{
+    return guard_has_exited_with(guard->shared, guard->setup->options.waits_after);
+}
+
+/* Ends the job, and leaves its remaining processes running. */
+static _Noreturn void inner_keep(struct guard *guard)
+{
+    guard->setup->tree.session = 0;
+    atomic_store(&guard->shared->kept, tree_count(&guard->setup->tree, getpid()));
+    cgroup_dissolve(&guard->setup->cgroup);
+    guard_end(guard);
 }
 
 /* Records the background work that the last scan of /proc found. */
 static void inner_note_work(struct guard *guard, uint64_t now)
 {
     struct guard_shared *shared = guard->shared;
-    bool has_work = tree_name_session(&guard->setup->tree, guard->session, shared->work, sizeof shared->work);
+    bool has_work = tree_name_work(&guard->setup->tree, guard->session, shared->work, sizeof shared->work);
     if (has_work || atomic_load(&shared->has_work)) {
         atomic_store(&shared->worked_ns, now);
     }
@@ -277,7 +305,8 @@ static int inner_reason(const struct guard *guard, uint64_t now, uint64_t *wake)
     uint64_t end = UINT64_MAX;
     if (!is_working) {
         uint64_t idle_ns = MAX(ended_ns, atomic_load(&shared->worked_ns));
-        end = later(idle_ns, inner_may_keep(shared) ? JOB_KEEP_MS : JOB_LINGER_MS);
+        bool stops_no_work = inner_may_keep(guard) || (inner_may_spare(guard) && inner_awaits_work(guard));
+        end = later(idle_ns, stops_no_work ? JOB_KEEP_MS : JOB_LINGER_MS);
     } else if (options->max_runtime_ms > 0) {
         end = later(atomic_load(&shared->started_ns), options->max_runtime_ms);
     } else if (ended_ns != 0) {
@@ -297,41 +326,88 @@ static void inner_pass_signals(struct guard_shared *shared)
     }
 }
 
+/* Sends the stop signal to the processes in the command's session, and not to the daemons. */
+static void inner_stop_session(struct guard *guard)
+{
+    struct tree *tree = &guard->setup->tree;
+    unsigned all = tree_count(tree, getpid());
+    tree->session = guard->session;
+    unsigned count = tree_count(tree, getpid());
+    tree_signal(tree, guard->setup->options.stop_signal);
+    if (!inner_awaits_work(guard)) { /* after a wait, only `sleep` is left, which is not worth a message */
+        atomic_store(&guard->shared->left_behind, count);
+        tree->session = count < all ? guard->session : 0; /* without daemons, the cgroup can help to kill */
+    }
+}
+
+/* Follows `inner_stop_session`: kills what is left in the session at `kill_ns`, and ends the job once the session is
+ * empty. Returns when to wake up next. */
+static uint64_t inner_clear_session(struct guard *guard, uint64_t now, uint64_t kill_ns)
+{
+    struct guard_setup *setup = guard->setup;
+    if (now < kill_ns && tree_count(&setup->tree, getpid()) > 0) {
+        return MIN(kill_ns, later(now, WORK_POLL_MS));
+    }
+    uint64_t next = guard_kill_below(&guard->ending, guard->shared, &setup->tree, &setup->cgroup, getpid());
+    if (next != 0) {
+        return next;
+    }
+    if (atomic_exchange(&guard->shared->survivors, 0) == 0 || inner_awaits_work(guard)) {
+        inner_keep(guard); /* another user's `sleep` may stay */
+    }
+    /* Background work must not outlive the lock, and only the cgroup may still kill it, along with the daemons. */
+    setup->tree.session = 0;
+    guard->ending = (struct guard_ending){0};
+    return now;
+}
+
+/* Sends the stop signal to all of the job's processes. */
+static void inner_stop_all(struct guard *guard, enum job_end reason, uint64_t now)
+{
+    struct guard_shared *shared = guard->shared;
+    /* Scan /proc before storing the reason. If the command exits by itself during the scan, `guard_give_reason` then
+     * notices that, and the job's result is the command's own exit status. */
+    unsigned count = tree_count(&guard->setup->tree, getpid());
+    guard_give_reason(shared, reason);
+    if (atomic_load(&shared->ended_ns) != 0) {
+        atomic_store(&shared->left_behind, count);
+    } else if (atomic_load(&shared->had_exited)) {
+        inner_note_work(guard, now); /* the exit code is not known yet, and may call for a wait */
+    }
+    tree_signal(&guard->setup->tree, guard->setup->options.stop_signal);
+}
+
 static uint64_t inner_step(struct guard *guard, uint64_t now)
 {
     struct guard_shared *shared = guard->shared;
-    struct tree *tree = &guard->setup->tree;
     inner_pass_signals(shared);
     if (guard->stopped_ns == 0) {
         uint64_t wake;
-        bool is_waiting = guard_awaits_work(shared, guard->setup->options.waits_after);
+        bool is_waiting = inner_awaits_work(guard);
         if (is_waiting) {
             inner_watch_work(guard, now);
         }
         int reason = inner_reason(guard, now, &wake);
-        if (reason == JOB_EXITED && inner_may_keep(shared)) {
-            atomic_store(&shared->kept, tree_count(tree, getpid()));
-            cgroup_dissolve(&guard->setup->cgroup);
-            guard_end(guard);
+        if (reason == JOB_EXITED && inner_may_keep(guard)) {
+            inner_keep(guard);
         }
         if (reason == GUARD_NO_REASON) {
             return is_waiting ? MIN(wake, later(now, WORK_POLL_MS)) : wake;
         }
-        /* Scan /proc before storing the reason. If the command exits by itself during the scan, `guard_give_reason`
-         * then notices that, and the job's result is the command's own exit status. */
-        unsigned count = tree_count(tree, getpid());
-        guard_give_reason(shared, (enum job_end)reason);
-        if (atomic_load(&shared->ended_ns) != 0) {
-            atomic_store(&shared->left_behind, count);
-        } else if (atomic_load(&shared->had_exited)) {
-            inner_note_work(guard, now); /* the exit code is not known yet, and may call for a wait */
+        if (reason == JOB_EXITED && inner_may_spare(guard)) {
+            inner_stop_session(guard);
+        } else {
+            inner_stop_all(guard, (enum job_end)reason, now);
         }
-        tree_signal(tree, guard->setup->options.stop_signal);
         guard->stopped_ns = now;
     }
     uint64_t last_ns = guard_earlier(atomic_load(&shared->deadline_ns), guard->setup->options.reap_ms);
     uint64_t kill_ns = MIN(later(guard->stopped_ns, guard->setup->options.kill_after_ms), last_ns);
-    return now < kill_ns && atomic_load(&shared->stops) < 2 ? kill_ns : guard_kill(guard);
+    kill_ns = atomic_load(&shared->stops) < 2 ? kill_ns : now;
+    if (guard->setup->tree.session != 0) {
+        return inner_clear_session(guard, now, kill_ns);
+    }
+    return now < kill_ns ? kill_ns : guard_kill(guard);
 }
 
 static _Noreturn void inner_run(struct guard_setup *setup, pid_t outer)

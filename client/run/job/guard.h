@@ -21,6 +21,7 @@ struct guard_shared {
     _Atomic uint64_t deadline_ns;
     _Atomic uint64_t signals; /* signals to forward to the command: bit N − 1 is signal N */
     _Atomic unsigned stops;   /* how many times `job_stop` was called */
+    _Atomic bool keeps_nothing;
     /* the job's state, mostly written by the guards */
     _Atomic int reason; /* why the job was ended (enum job_end); only the first reason is stored */
     /* `had_exited` is true if the command had exited by itself, when `reason` was set. The job's result is then the
@@ -35,7 +36,6 @@ struct guard_shared {
     _Atomic uint64_t ended_ns; /* when the command itself ended; 0: it still runs */
     _Atomic int status;        /* the command's status in waitpid's format; valid once `ended_ns` is set */
     _Atomic unsigned left_behind;
-    _Atomic bool keeps_children; /* written by the caller */
     _Atomic unsigned kept;
     _Atomic bool has_work;      /* background work is running, or was running when `reason` was set */
     _Atomic uint64_t worked_ns; /* when background work was last seen */
@@ -81,8 +81,8 @@ void guard_set_timer(int timer, uint64_t at_ns); /* sets a CLOCK_BOOTTIME timerf
 /* Returns the time `ms` milliseconds before `ns`, or 0 if that would be negative. */
 uint64_t guard_earlier(uint64_t ns, uint64_t ms);
 
-/* Returns whether the command has exited with one of the codes in `waits_after`. */
-bool guard_awaits_work(const struct guard_shared *shared, const bool waits_after[JOB_EXIT_CODES]);
+/* Returns whether the command has exited with one of `codes`. */
+bool guard_has_exited_with(const struct guard_shared *shared, const bool codes[JOB_EXIT_CODES]);
 
 void guard_give_reason(struct guard_shared *shared, enum job_end reason);
 

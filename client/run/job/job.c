@@ -159,7 +159,6 @@ struct job *job_start(const struct job_options *options, struct job_result *resu
     if (started) {
         atomic_store(&job->shared->deadline_ns, options->deadline_ns);
         atomic_store(&job->shared->reason, GUARD_NO_REASON);
-        atomic_store(&job->shared->keeps_children, options->keeps_children);
         started = job_fork(job, &setup);
     }
     result->error = errno;
@@ -206,7 +205,7 @@ void job_stop(struct job *job)
 
 void job_keep_nothing(struct job *job)
 {
-    atomic_store(&job->shared->keeps_children, false);
+    atomic_store(&job->shared->keeps_nothing, true);
 }
 
 void job_signal(struct job *job, int number)
@@ -240,7 +239,7 @@ static void job_judge(const struct job *job, struct job_result *result)
     uint64_t ended_ns = atomic_load(&shared->ended_ns);
     int status = atomic_load(&shared->status);
     int reason = atomic_load(&shared->reason);
-    bool has_waited = guard_awaits_work(shared, job->waits_after);
+    bool has_waited = guard_has_exited_with(shared, job->waits_after);
     uint64_t until_ns = ended_ns != 0 ? MAX(ended_ns, atomic_load(&shared->worked_ns)) : guard_now_ns();
     *result = (struct job_result){
         .is_unfinished = has_waited && atomic_load(&shared->has_work),

@@ -23,7 +23,8 @@
  *
  * *Background work* means the processes that outlive the command and are still in that session. A daemon has left the
  * session with setsid. While the job waits for background work, its daemons keep running, because the work may need
- * them, as scp needs ssh's shared connection. */
+ * them, as scp needs ssh's shared connection. A process named `sleep` is no background work: if anything is to follow
+ * it, the shell that waits for it is still there. */
 #ifndef BATON_RUN_JOB_JOB_H
 #define BATON_RUN_JOB_JOB_H
 
@@ -39,7 +40,7 @@ enum {
     JOB_REAP_MS = 500,
     /* How long processes that outlive the command get to exit by themselves, before they are stopped. */
     JOB_LINGER_MS = 1000,
-    /* With `keeps_children`, the delay between the command's exit and the decision to leave its processes running. A
+    /* The delay between the end of the command, or of its background work, and the decision to leave processes running. A
      * signal to the process group, such as ^C, may end the command before the caller has seen that signal. The delay
      * gives the caller time to call `job_keep_nothing`. */
     JOB_KEEP_MS = 100,
@@ -71,6 +72,7 @@ struct job_options {
     bool keeps_children;                 /* if the command exits by itself, its descendants are left running */
     bool waits_after[JOB_EXIT_CODES];    /* the exit codes after which the job waits for background work */
     uint64_t wait_ms;                    /* the limit of that wait, if there is no `max_runtime_ms` */
+    bool spares_after[JOB_EXIT_CODES];   /* the exit codes after which daemons are left running */
     const int *output_fds;               /* two descriptors above 2, for stdout and stderr; NULL: the caller's */
     int input_fd;                        /* if above 2, the command's stdin; otherwise it gets the caller's */
     int held_fd;                         /* if above 2, a descriptor that the guards keep open until they exit */
@@ -99,7 +101,7 @@ struct job_result {
     int error;
     uint64_t duration_ms;
     unsigned left_behind; /* processes that outlived the command and were stopped, normally after JOB_LINGER_MS */
-    unsigned kept;        /* processes that were left running because of `keeps_children` */
+    unsigned kept;        /* processes that were left running because of `keeps_children` or `spares_after` */
     unsigned survivors; /* processes that couldn't be killed by the deadline: another user's, or stuck in the kernel */
     bool is_unfinished; /* the command exited by itself, and `end` says why its background work was stopped */
     char work[JOB_NAMES_BYTES]; /* the process names of the background work that was last seen; "": none */
@@ -129,7 +131,7 @@ void job_extend(struct job *job, uint64_t deadline_ns);
  * deadline requires that, and at once after a second call. Async-signal-safe and thread-safe. */
 void job_stop(struct job *job);
 
-/* Turns `keeps_children` off, so that processes that outlive the command are stopped after all. The command itself is
+/* Turns `keeps_children` and `spares_after` off, so that processes that outlive the command are stopped after all. The command itself is
  * not stopped. */
 void job_keep_nothing(struct job *job);
 

@@ -24,6 +24,7 @@ enum {
 struct tree_process {
     pid_t pid;
     pid_t parent;
+    pid_t session;
     bool below;        /* it is a descendant of the root */
     bool placed;       /* `below` has been determined */
     bool is_suspended; /* it was sent SIGSTOP, or the attempt failed */
@@ -243,7 +244,8 @@ static void look_add(void *context, int number)
     struct process_stat stat = stat_by_number(number);
     pid_t parent = has_ended(&stat) ? 0 : (pid_t)stat.parent;
     if (parent > 0 && (look->count < look->capacity || look_grow(look))) {
-        look->processes[look->count++] = (struct tree_process){.pid = number, .parent = parent};
+        look->processes[look->count++] =
+            (struct tree_process){.pid = number, .parent = parent, .session = (pid_t)stat.session};
     }
 }
 
@@ -284,6 +286,17 @@ static void look_place(const struct tree_look *look, pid_t root, struct tree_pro
     }
 }
 
+/* Returns whether `process` is outside `tree->session`. One that left the session just before `tree_kill` suspended it
+ * still counts as inside, or it would stay suspended forever. */
+static bool is_spared(const struct tree *tree, const struct tree_process *process)
+{
+    if (tree->session == 0 || process->session == tree->session) {
+        return false;
+    }
+    const struct tree_process *known = look_find(&tree->before, process->pid);
+    return known == NULL || !known->is_suspended;
+}
+
 unsigned tree_count(struct tree *tree, pid_t root)
 {
     struct tree_look reused = tree->before;
@@ -292,15 +305,18 @@ unsigned tree_count(struct tree *tree, pid_t root)
     struct tree_look *look = &tree->now;
     look->count = 0;
     (void)tree_each_process(look_add, look);
-    unsigned below = 0;
     for (size_t i = 0; i < look->count; i++) {
         look_place(look, root, &look->processes[i]);
+    }
+    unsigned below = 0;
+    for (size_t i = 0; i < look->count; i++) {
+        look->processes[i].below = look->processes[i].below && !is_spared(tree, &look->processes[i]);
         below += look->processes[i].below;
     }
     return below;
 }
 
-bool tree_name_session(const struct tree *tree, pid_t session, char *names, size_t size)
+bool tree_name_work(const struct tree *tree, pid_t session, char *names, size_t size)
 {
     bool any = false;
     char *end = names;
@@ -309,7 +325,7 @@ bool tree_name_session(const struct tree *tree, pid_t session, char *names, size
             continue;
         }
         struct process_stat stat = stat_by_number(tree->now.processes[i].pid);
-        if (!is_ending(&stat) && stat.session == session) {
+        if (!is_ending(&stat) && stat.session == session && strcmp(stat.name, "sleep") != 0) {
             for (char *at = stat.name; *at != 0; at++) {
                 *at = (unsigned char)*at < ' ' ? '?' : *at;
             }

@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -230,6 +231,44 @@ static void background_work_is_awaited_but_not_a_daemon_or_after_a_failure(void 
     scene_wait_empty(&scene);
 }
 
+static void a_daemon_is_spared_and_the_rest_is_stopped(void **state)
+{
+    (void)state;
+    const struct {
+        const char *rest;
+        bool waits;
+        unsigned kept;
+        unsigned left_behind;
+    } cases[] = {
+        {"exit 3", true, 1, 0},
+        {"sleep 1000 & exit 3", true, 1, 0},
+        {"trap '' TERM; sleep 1000 & exit 3", true, 1, 0},
+        {"trap '' TERM; tail -f /dev/null & exit 3", false, 1, 1},
+        {"exit 4", false, 0, 1},
+        {"kill -9 $$", false, 0, 1},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        char script[256];
+        (void)snprintf(script, sizeof script, "echo $(setsid -f sh -c 'echo $$; exec sleep 100 >&-') >&9; %s",
+                       cases[i].rest);
+        struct scene scene = {.options = {.waits_after = {[3] = cases[i].waits},
+                                          .spares_after = {[0] = true, [3] = true},
+                                          .wait_ms = FOREVER_MS,
+                                          .kill_after_ms = 100}};
+        scene_start(&scene, script);
+        pid_t daemon = (pid_t)scene_read_number(&scene);
+        struct job_result result = scene_finish(&scene);
+        assert_false(result.is_unfinished);
+        assert_int_equal(result.kept, cases[i].kept);
+        assert_int_equal(result.left_behind, cases[i].left_behind);
+        if (cases[i].kept > 0) {
+            assert_false(scene_is_empty(&scene));
+            assert_int_equal(kill(daemon, SIGTERM), 0);
+        }
+        scene_wait_empty(&scene);
+    }
+}
+
 static void background_work_that_is_cut_short_is_unfinished(void **state)
 {
     (void)state;
@@ -237,7 +276,7 @@ static void background_work_that_is_cut_short_is_unfinished(void **state)
     for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
         struct scene scene = {
             .options = {.waits_after = {true}, .wait_ms = ends[i] == JOB_MAX_RUNTIME ? 1000 : FOREVER_MS}};
-        scene_start(&scene, "(while kill -0 $$ 2>&-; do sleep 0.01; done; echo 1 >&9; exec sleep 1000) &");
+        scene_start(&scene, "(while kill -0 $$ 2>&-; do sleep 0.01; done; echo 1 >&9; exec tail -f /dev/null) &");
         assert_int_equal(scene_read_number(&scene), 1);
         if (ends[i] == JOB_STOPPED) {
             job_stop(scene.job);
@@ -283,6 +322,7 @@ int main(void)
         cmocka_unit_test(a_signal_reaches_the_command_alone),
         cmocka_unit_test(background_processes_end_with_the_job),
         cmocka_unit_test(background_work_is_awaited_but_not_a_daemon_or_after_a_failure),
+        cmocka_unit_test(a_daemon_is_spared_and_the_rest_is_stopped),
         cmocka_unit_test(background_work_that_is_cut_short_is_unfinished),
         cmocka_unit_test(a_storm_of_forks_ends),
     };
