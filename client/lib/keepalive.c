@@ -32,9 +32,10 @@ struct keeper {
     int stop_fd;  /* an eventfd that keeper_close signals to wake the thread */
     int timer_fd; /* a timer on CLOCK_BOOTTIME, since the timeout of `poll` ignores time in suspend */
     struct revocation_watch revocation;
-    uint64_t renew_ns;   /* when to renew */
-    uint64_t near_ns;    /* when to report BATON_NEAR; UINT64_MAX once it was reported */
-    uint64_t backoff_ms; /* the delay after the next failed renewal, before jitter */
+    uint64_t renew_ns;    /* when to renew */
+    uint64_t near_ns;     /* when to report BATON_NEAR; UINT64_MAX once it was reported */
+    uint64_t backoff_ms;  /* the delay after the next failed renewal, before jitter */
+    uint64_t most_ttl_ms; /* the policy's maximum, once a renewal was refused for exceeding it; otherwise 0 */
     bool only_watches;
     bool is_revoked;
     bool is_orphan;           /* the callback has released the lock, so the thread frees this struct */
@@ -63,13 +64,17 @@ static void tell(struct keeper *keeper, enum baton_event event)
 
 /* Schedules the next renewal and BATON_NEAR. The renewal is due after about a third of the span from the last request
  * to the deadline. That span is used instead of the TTL, because a grace period can make it much shorter. Since it
- * starts when the request was sent, the next renewal is due at once after a slow response. */
+ * starts when the request was sent, the next renewal is due at once after a slow response. A lock that has grown is
+ * renewed as often as before, so that an outage finds nearly all of its time left. */
 static void plan_renewal(struct keeper *keeper)
 {
     uint64_t now = deadline_now_ns();
     uint64_t sent = keeper->lock->sent_ns;
     uint64_t deadline = atomic_load(keeper->lock->deadline_ns);
     uint64_t span = deadline > sent ? deadline - sent : 0;
+    if (keeper->lock->growth.wanted_ttl_ms != NULL) {
+        span = MIN(span, keeper->lock->ttl_ms * NS_PER_MS);
+    }
     keeper->renew_ns = keeper->only_watches ? UINT64_MAX : sent + span / 10 * 3 + random_below(span / 15 + 1);
     keeper->near_ns = deadline - (deadline > now ? deadline - now : 0) / 4;
     keeper->backoff_ms = BACKOFF_FIRST_MS;
@@ -118,11 +123,20 @@ static void take_loss(struct keeper *keeper, const json_t *problem)
     tell_end(keeper, is_taken);
 }
 
+static uint64_t choose_ttl_ms(const struct keeper *keeper)
+{
+    const struct lock_growth *growth = &keeper->lock->growth;
+    uint64_t ttl_ms = growth->wanted_ttl_ms != NULL ? growth->wanted_ttl_ms(growth->context) : 0;
+    ttl_ms = keeper->most_ttl_ms != 0 ? MIN(ttl_ms, keeper->most_ttl_ms) : ttl_ms;
+    return MAX(ttl_ms, keeper->lock->ttl_ms);
+}
+
 static void renew(struct keeper *keeper)
 {
     json_t *answer = NULL;
+    uint64_t ttl_ms = choose_ttl_ms(keeper);
     enum baton_status status =
-        lock_renew(keeper->lock, keeper->client, 0, time_for_calls_ms(keeper), &answer, &keeper->last);
+        lock_renew(keeper->lock, keeper->client, ttl_ms, time_for_calls_ms(keeper), &answer, &keeper->last);
     if (atomic_load(&keeper->client->stopping)) {
         /* The lock was released during the renewal, so the response no longer matters. */
     } else if (status == BATON_OK) {
@@ -130,6 +144,9 @@ static void renew(struct keeper *keeper)
         tell(keeper, BATON_RENEWED);
     } else if (status == BATON_REFUSED && strcmp(keeper->last.code, "lock_lost") == 0) {
         take_loss(keeper, answer);
+    } else if (status == BATON_REFUSED && strcmp(keeper->last.code, "ttl_too_long") == 0 &&
+               result_number(answer, "maximum_ms", &keeper->most_ttl_ms) && choose_ttl_ms(keeper) < ttl_ms) {
+        keeper->renew_ns = deadline_now_ns();
     } else {
         client_say(keeper->client, BATON_INFO, "schedule %s: the lock isn't renewed yet: %s", keeper->lock->schedule,
                    keeper->last.text);

@@ -26,6 +26,14 @@ _Atomic uint64_t *deadline_page_take(struct deadline_page **current);
 /* Drops a reference, and unmaps the page with the last one. `page` may be NULL. */
 void deadline_page_drop(struct deadline_page *page);
 
+/* Lets baton_keep renew for longer than the grant's TTL. Only `baton run` uses it. */
+struct lock_growth {
+    /* Returns the TTL for a renewal that is about to be sent, on the keeper's thread. The keeper uses at least the
+     * grant's TTL, and at most what the job's policy allows. NULL: the lock doesn't grow. */
+    uint64_t (*wanted_ttl_ms)(const void *context);
+    const void *context;
+};
+
 struct baton_lock {
     struct baton *client;
     struct baton_lock *next; /* the next in the client's list of locks */
@@ -36,6 +44,7 @@ struct baton_lock {
     uint64_t token;
     uint64_t ttl_ms; /* the TTL of the grant, which renewals use by default */
     uint64_t grace_ms;
+    struct lock_growth growth;
     bool is_provisional; /* true until the first renewal has confirmed the grant */
     bool was_awaited;    /* the request waited, so the grant's age is unknown */
     bool reports_lines;  /* keep newlines in the release's message, instead of making them spaces */

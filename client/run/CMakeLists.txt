@@ -11,6 +11,7 @@ add_library(baton_run STATIC
     conditions.c
     control.c
     environment.c
+    growth.c
     handover.c
     inhibitor.c
     kubernetes_job.c

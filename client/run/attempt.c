@@ -49,6 +49,12 @@ static void take_event(void *context, struct baton_lock *lock, enum baton_event 
     (void)eventfd_write(attempt->news, 1);
 }
 
+static bool keep_lock(struct attempt *attempt)
+{
+    growth_begin(&attempt->growth, attempt->run);
+    return baton_keep(attempt->run->grant.lock, take_event, attempt) == BATON_OK;
+}
+
 static void hear_lock(struct attempt *attempt)
 {
     struct grant *grant = &attempt->run->grant;
@@ -467,8 +473,7 @@ enum firing_event run_attempt(struct run *run)
     run_archive_begin(run);
     if (run->handover.is_stored) {
         event = resume(&attempt);
-    } else if (attempt.news >= 0 && run_capture_open(run) &&
-               baton_keep(run->grant.lock, take_event, &attempt) == BATON_OK) {
+    } else if (attempt.news >= 0 && run_capture_open(run) && keep_lock(&attempt)) {
         event = supervise(&attempt);
     } else {
         struct job_result result = {.end = JOB_NO_PROCESS, .exit_code = -1, .error = errno};

@@ -8,6 +8,7 @@
 #ifndef BATON_RUN_ATTEMPT_H
 #define BATON_RUN_ATTEMPT_H
 
+#include "run/growth.h"
 #include "run/record/record.h"
 #include "run/run.h"
 
@@ -18,6 +19,7 @@ struct attempt {
     int news;              /* an eventfd that becomes readable when `told` changes */
     _Atomic unsigned told; /* the lock's unhandled events; bit N stands for `enum baton_event` N */
     struct record record;
+    struct growth growth;
     uint64_t stopped_ms;      /* when the command was first asked to stop; 0: never */
     struct job_result result; /* the command's result; its `end` changes if a later step is stopped */
     uint64_t until_ms;        /* the deadline of the current step after the command */

@@ -38,6 +38,7 @@ struct handover {
     const char *agent;                         /* only for sending: the agent's name */
     const char *owner;                         /* the user whose own crontab has the job; NULL: none */
     uint64_t margin_ms;
+    bool has_ttl;             /* the job has the key `ttl`; set only by `handover_receive` */
     uint64_t window_until_ms; /* the end of an explicit window or a trigger's, on CLOCK_BOOTTIME; 0: none */
     bool is_stored;           /* this process resumes the turn of an earlier one, which stored the message */
     uint64_t agent_began_ms;  /* with `is_stored`: when the current agent started, on CLOCK_BOOTTIME */
@@ -52,8 +53,8 @@ bool handover_send(int channel, const struct handover *handover, const struct fi
 bool handover_send_stored(int channel, const struct handover *handover, json_t *message, const struct spec *spec);
 
 /* Reads the message into `handover`. Also sets those fields of `firing` that the message carries, such as the planned
- * time, the window and the stage; of its rules, only `has_timetable`, `is_participant` and `jitter_ms`. Sets `cron` and
- * `timezone` in `declaration`, which then point into the message. Returns false if no valid message is waiting. */
+ * time, the window and the stage; of its rules, only `has_timetable`, `is_participant` and `jitter_ms`. Sets `cron`,
+ * `timezone` and `every_ms` in `declaration`, whose strings then point into the message. Returns false if no valid message is waiting. */
 bool handover_receive(int channel, struct handover *handover, struct firing *firing,
                       struct baton_timetable *declaration);
 

@@ -28,21 +28,24 @@ static struct firing_response respond(enum firing_event event)
 
 /* ---- refusals and outages ---- */
 
-/* Tells a user at a terminal why the job is skipped or waiting. The service's text for a held lock is replaced, because
- * it says "skipped", which is wrong for a run that waits. */
+/* Words the reason for a skip or a wait for the user, and returns `text`. The service's text for a held lock is
+ * replaced, because it says "skipped", which is wrong for a run that waits. */
+static const char *reword(const struct loop *loop, const char *code, const char *why, char text[RUN_TEXT_BYTES])
+{
+    if (strcmp(code, "lock_held") == 0 && loop->last_refusal.status == BATON_HELD) {
+        (void)snprintf(text, RUN_TEXT_BYTES, "lock held by peer %s", loop->last_refusal.holder);
+    } else if (strcmp(code, "frozen") == 0) {
+        explain_detail(why, text, RUN_TEXT_BYTES);
+    } else {
+        (void)snprintf(text, RUN_TEXT_BYTES, "%s", why);
+    }
+    return text;
+}
+
 static void tell_terminal(const struct loop *loop, const char *state, const char *code, const char *why)
 {
-    char held[sizeof "lock held by peer " + BATON_NAME_MAX];
-    if (strcmp(code, "lock_held") == 0 && loop->last_refusal.status == BATON_HELD) {
-        (void)snprintf(held, sizeof held, "lock held by peer %s", loop->last_refusal.holder);
-        why = held;
-    }
-    char advice[RUN_TEXT_BYTES];
-    if (strcmp(code, "frozen") == 0) {
-        explain_detail(why, advice, sizeof advice);
-        why = advice;
-    }
-    run_tell_terminal(loop->run, state, why);
+    char text[RUN_TEXT_BYTES];
+    run_tell_terminal(loop->run, state, reword(loop, code, why, text));
 }
 
 /* Announces a refusal or an outage. While the host keeps trying (`goes_on`), a repetition of the last one is not
@@ -220,6 +223,17 @@ static void conclude_stopped(struct loop *loop)
     }
 }
 
+/* Whether the refusal is a failure rather than a skip. A command that waits for its lock is meant to run, and without a
+ * firing no other host runs it instead. */
+static bool is_failed_wait(const struct run *run, const struct baton_result *result)
+{
+    const struct run_options *options = &run->options;
+    bool has_firing =
+        run_options_have_timetable(options) || options->occurrence != NULL || options->kubernetes_job != NULL;
+    return options->spec.wait_ms > 0 && !has_firing && refusal_kind_of(result) == REFUSAL_SKIP &&
+           !firing_skips_overlap(&run->firing, result);
+}
+
 static void conclude_refused(struct loop *loop)
 {
     struct run *run = loop->run;
@@ -228,6 +242,14 @@ static void conclude_refused(struct loop *loop)
         announce(loop, result, false);
     }
     run_refuse(run, result);
+    if (is_failed_wait(run, result)) {
+        char text[RUN_TEXT_BYTES];
+        command_complain("schedule %s: not run: %s", run->options.schedule,
+                         reword(loop, result->code, result->text, text));
+        run->has_explained_skip = true;
+        run->report.exit_code = run->options.has_skip_exit_code ? run->report.exit_code : EXIT_BLOCKED;
+        return;
+    }
     bool was_told_to_wait =
         run->options.spec.wait_ms > 0 || run->options.spec.window_ms > 0 || run->firing.rules.has_constraints;
     bool has_waited_in_vain = loop->has_waited && was_told_to_wait && !firing_skips_overlap(&run->firing, result) &&

@@ -94,6 +94,22 @@ static bool open_timetable(struct naming *naming, const struct run_options *opti
     return open_zone(naming, options, zone_name);
 }
 
+bool naming_load_timetable(const struct baton_timetable *declaration, struct timetable *timetable, struct zone *zone)
+{
+    char written[ZONE_NAME_BYTES];
+    char why[WHY_BYTES];
+    *timetable = (struct timetable){.every_s = (int64_t)(declaration->every_ms / CLOCK_SECOND_MS)};
+    if (declaration->cron == NULL) {
+        return timetable->every_s != 0;
+    }
+    if (!timetable_parse(declaration->cron, timetable, written, why, sizeof why)) {
+        return false;
+    }
+    const char *name = written[0] != 0 || declaration->timezone == NULL ? written : declaration->timezone;
+    timetable->zone = zone;
+    return zone_make(zone, name, (int64_t)(clock_wall_ms() / CLOCK_SECOND_MS), why, sizeof why);
+}
+
 /* ---- the firing ---- */
 
 static int64_t next_firing_ms(const struct naming *naming, int64_t after_s)

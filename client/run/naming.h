@@ -22,4 +22,8 @@ struct naming {
 /* Parses the timetable, if there is one, and fills `firing`. Returns false after printing an error. */
 bool naming_open(struct naming *naming, struct firing *firing, const struct run_options *options);
 
+/* Parses a declared timetable and loads its zone, for a process that may have got `declaration` from the agent. Returns
+ * false if there is no timetable, or if that fails. */
+bool naming_load_timetable(const struct baton_timetable *declaration, struct timetable *timetable, struct zone *zone);
+
 #endif

@@ -291,6 +291,8 @@ static bool settle_kept_descriptors(struct run_options *options)
 bool run_options_settle(struct run_options *options, const struct spec_options *keys, char **command)
 {
     struct spec_reader reader = reader_of(options);
+    options->has_skip_exit_code = options->skip_exit_code != OPTION_ABSENT;
+    options->skip_exit_code = options->has_skip_exit_code ? options->skip_exit_code : 0;
     if (options->skip_exit_code > 255) {
         command_complain("--skip-exit-code: an exit code is at most 255");
         return false;

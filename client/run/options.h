@@ -47,6 +47,7 @@ struct run_options {
     bool mails_only_failure;
     /* Options about reporting the result. */
     uint64_t skip_exit_code;
+    bool has_skip_exit_code; /* set by `run_options_settle`, which replaces an absent code with 0 */
     const char *status_file;
     uint64_t progress_fd;
     bool is_agents; /* the agent started this process, and `progress_fd` is the channel of handover.h */
@@ -54,7 +55,7 @@ struct run_options {
 
 #define RUN_OPTIONS_UNSET                                                                                              \
     {                                                                                                                  \
-        .input_fd = OPTION_ABSENT, .progress_fd = OPTION_ABSENT                                                        \
+        .input_fd = OPTION_ABSENT, .skip_exit_code = OPTION_ABSENT, .progress_fd = OPTION_ABSENT                       \
     }
 
 /* `run_options_settle` reads the job keys, checks the combination of options, and fills in the derived fields.

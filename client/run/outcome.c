@@ -96,6 +96,7 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
             return (struct verdict){"revoked", EXIT_LOST, true, BATON_FAILED};
         }
         /* A stopped command has failed even if it exited with 0, because nobody knows whether it finished its work. */
+        own = own != 0 ? own : 128 + SIGTERM;
         break;
     case JOB_DEADLINE: /* the lock is still ours if a late renewal has succeeded */
         return (struct verdict){run->grant.is_revoked ? "revoked" : "lost", EXIT_LOST, is_ours, BATON_FAILED};

@@ -84,29 +84,14 @@ static bool has_other_rules(struct run *run, const struct zone *zone, const json
     return is_explained && !was_edited;
 }
 
-/* Parses the declared timetable and loads its zone. Returns false if that fails, or if a change of zone rules can't
- * move the timetable's firings. */
-static bool load_timetable(const struct baton_timetable *declaration, struct timetable *timetable, struct zone *zone)
-{
-    char name[ZONE_NAME_BYTES];
-    char why[256];
-    if (declaration->cron == NULL || !timetable_parse(declaration->cron, timetable, name, why, sizeof why) ||
-        !timetable_has_fixed_times(timetable)) {
-        return false;
-    }
-    const char *zone_name = name[0] != 0 || declaration->timezone == NULL ? name : declaration->timezone;
-    timetable->zone = zone;
-    return !zone_is_utc(zone_name) &&
-           zone_make(zone, zone_name, (int64_t)(clock_wall_ms() / CLOCK_SECOND_MS), why, sizeof why);
-}
-
 bool run_find_shifted_run(struct run *run, char name[CLOCK_TEXT_BYTES])
 {
     struct timetable timetable;
     struct zone zone;
     int64_t planned_s;
     if (!run->grant.is_declared || !datetime_parse(run->firing.name, &planned_s) ||
-        !load_timetable(&run->naming.declaration, &timetable, &zone) || !timetable_fires_at(&timetable, planned_s)) {
+        !naming_load_timetable(&run->naming.declaration, &timetable, &zone) || !timetable_has_fixed_times(&timetable) ||
+        zone_is_utc(zone.name) || !timetable_fires_at(&timetable, planned_s)) {
         return false;
     }
     json_t *ledger;

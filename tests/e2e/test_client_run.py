@@ -184,6 +184,14 @@ def test_signals_are_passed_on():
     equal(last_run(schedule)["outcome"], "failed", "the run")
 
 
+def test_a_stopped_command_that_exits_with_0_has_failed():
+    schedule = fresh()
+    script = "trap 'exit 0' TERM; echo up; while :; do sleep 0.05; done"
+    run = Run(node(), schedule, "bash", "-c", script, options=["--ttl", "30s"]).wait_out("up")
+    run.signal(signal.SIGTERM)
+    equal((run.wait(), run.status["command_exit_code"], last_run(schedule)["outcome"]), (143, 0, "failed"), run.err)
+
+
 # ---- nothing outlives the lock ----
 
 

@@ -46,6 +46,7 @@ static const char example[] = "baton run nightly --cron '0 3 * * *' --attempts 3
 static const char exits[] = "     COMMAND's exit code, or 128 + the signal that ended it\n"
                             "0    also when the lock was refused or a check declined, unless -E is given\n"
                             "0    also for each of --success-codes\n"
+                            "75   the lock was refused despite --wait, and there is no firing; -E overrides it\n"
                             "76   the lock was lost or revoked, and COMMAND was stopped\n"
                             "76   …, or the lock of this --key expired before its response arrived\n"
                             "77   denied: the API token is missing, unknown or lacks permission\n"
@@ -80,7 +81,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
          .text = &options->key, .variable = "BATON_KEY"},
         {"signal", 's', "NAME", "the stop signal (default: TERM)", .text = &options->signal_name,
          .variable = "BATON_SIGNAL"},
-        {"skip-exit-code", 'E', "N", "exit with N when the lock was refused (default: 0)",
+        {"skip-exit-code", 'E', "N", "exit with N when the lock was refused (default: 0 or 75)",
          .number = &options->skip_exit_code, .variable = "BATON_SKIP_EXIT_CODE"},
         {"status-file", 0, "FILE", "write the outcome to FILE as JSON", .text = &options->status_file,
          .variable = "BATON_STATUS_FILE"},

@@ -6,12 +6,13 @@
  * also exit with the code of the command that it ran. */
 enum command_exit {
     EXIT_DONE = 0,
-    EXIT_REFUSED = 1, /* the service refused: the lock is held or not found, the job is paused, … */
-    EXIT_USAGE = 64,  /* the command line is invalid, or the service rejects a value as invalid */
-    EXIT_OUTPUT = 74, /* a file or standard output couldn't be written or read */
-    EXIT_LOST = 76,   /* the lock isn't held any more */
-    EXIT_DENIED = 77, /* the service responded with 401 or 403, or setup needs root */
-    EXIT_CONFIG = 78, /* the agent's configuration is invalid, so restarting the agent won't help */
+    EXIT_REFUSED = 1,  /* the service refused: the lock is held or not found, the job is paused, … */
+    EXIT_USAGE = 64,   /* the command line is invalid, or the service rejects a value as invalid */
+    EXIT_OUTPUT = 74,  /* a file or standard output couldn't be written or read */
+    EXIT_BLOCKED = 75, /* `baton run --wait` did not get the lock for a command that no other host runs */
+    EXIT_LOST = 76,    /* the lock isn't held any more */
+    EXIT_DENIED = 77,  /* the service responded with 401 or 403, or setup needs root */
+    EXIT_CONFIG = 78,  /* the agent's configuration is invalid, so restarting the agent won't help */
     EXIT_UNVERIFIED = 123,
     EXIT_MAX_RUNTIME = 124,
     EXIT_UNAVAILABLE = 125, /* the service gave no response, or none that decides the request */

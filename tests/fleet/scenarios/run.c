@@ -41,6 +41,37 @@ SCENARIO(a_wait_that_times_out_is_a_warning)
     expect_no_runs();
 }
 
+SCENARIO(a_wait_without_a_firing_fails_unless_the_skip_was_asked_for)
+{
+    static const struct {
+        const char *options;
+        int exit_code;
+        bool says_why;
+    } cases[] = {
+        {"", 75, true},
+        {"-E 0", 0, true},
+        {"-E 9", 9, true},
+        {"--overlap skip", 0, false},
+        {"--skip-if passes", 0, false},
+        {"--only-if fails", 0, false},
+        {"--occurrence @day", 0, false},
+        {"--kubernetes-job by-hand", 0, false},
+    };
+    program_install(EVERY_HOST, "passes", 0, 0);
+    program_install(EVERY_HOST, "fails", 0, 1);
+    peer_acquire("deploy", "");
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct process *run = baton("run deploy --ttl 1m --wait 5s %s -- work 1s", cases[i].options);
+        expect_int(run->exit_code, cases[i].exit_code);
+        expect_int(count_of(errors_of(run), "not run: lock held by peer"), cases[i].says_why);
+    }
+    pause_job("deploy");
+    struct process *paused = baton("run deploy --ttl 1m --wait 5s -- work 1s");
+    expect_int(paused->exit_code, 75);
+    expect_contains(errors_of(paused), "baton resume deploy");
+    expect_int(execution_count("work"), 0);
+}
+
 static const char *run_for_the_day(const char *holder, const char *time)
 {
     advance_to(time);
