@@ -46,7 +46,7 @@ static const char example[] = "baton run nightly --cron '0 3 * * *' --attempts 3
 static const char exits[] = "     COMMAND's exit code, or 128 + the signal that ended it\n"
                             "0    also when the lock was refused or a check declined, unless -E is given\n"
                             "0    also for each of --success-codes\n"
-                            "75   the lock was refused despite --wait, and there is no firing; -E overrides it\n"
+                            "75   refused despite --wait, and there is no firing; unless -E is given\n"
                             "76   the lock was lost or revoked, and COMMAND was stopped\n"
                             "76   …, or the lock of this --key expired before its response arrived\n"
                             "77   denied: the API token is missing, unknown or lacks permission\n"
