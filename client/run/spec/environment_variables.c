@@ -46,14 +46,6 @@ static bool is_expansion(const struct parser *parser, const char *value, const c
            words_get(&parser->assignments, name) != NULL;
 }
 
-/* Whether `backtick` begins a command, as in `hostname` or db-`date +%F`, and not a name in SQL or in Host(`shop`). */
-static bool is_command(const char *value, const char *backtick)
-{
-    size_t len = strspn(backtick + 1, LOWER "/");
-    return (backtick == value || strchr("-_/", backtick[-1]) != NULL) && len >= 2 &&
-           strchr(backtick + 1, '`') != NULL && strchr(" `", backtick[len + 1]) != NULL;
-}
-
 /* Whether the value ends like that of NAME=value; export NAME. */
 static bool ends_with_export(const char *value)
 {
@@ -80,8 +72,7 @@ static const char *find_fault(const struct parser *parser, const struct environm
     if (line->lacks_quote || (next_line != NULL && strchr(next_line, '=') != NULL && findings->has_shell_syntax)) {
         return "lacks a closing quote";
     }
-    if ((line->is_exported && findings->has_substitution) ||
-        (findings->backtick != NULL && is_command(line->value, findings->backtick))) {
+    if ((line->is_exported && findings->has_substitution) || findings->has_command) {
         return "has a $ or ` that is not expanded: write the value out, or put it in single quotes";
     }
     if (findings->has_comment) {

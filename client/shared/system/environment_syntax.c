@@ -63,6 +63,24 @@ static void read_escape(struct environment_reader *reader, bool is_quoted)
     }
 }
 
+/* Whether the ` or $( at `opening` in the decoded value begins a command, as in `hostname` or db-$(date +%F), and not a
+ * name in SQL, in Host(`shop`) or a part of a password. `text` is what follows it. */
+static bool begins_command(const struct environment_reader *reader, const char *opening, const char *text, char closing)
+{
+    size_t len = strspn(text, "abcdefghijklmnopqrstuvwxyz/");
+    return (opening == reader->value || strchr("-_/", opening[-1]) != NULL) && len >= 2 &&
+           (text[len] == ' ' || text[len] == closing);
+}
+
+/* Call it once the whole value is decoded, because a command has to end within the value. */
+static bool has_command(const struct environment_reader *reader)
+{
+    const char *backtick = reader->backtick;
+    return (backtick != NULL && begins_command(reader, backtick, backtick + 1, '`') &&
+            strchr(backtick + 1, '`') != NULL) ||
+           (reader->command != NULL && strchr(reader->command, ')') != NULL);
+}
+
 /* Reads a character, or an escape sequence, outside single quotes. */
 static void read_character(struct environment_reader *reader, bool is_quoted)
 {
@@ -74,8 +92,12 @@ static void read_character(struct environment_reader *reader, bool is_quoted)
     findings->has_substitution |= is_at(reader, "$`");
     if (*reader->at == '$' && (findings->reference == NULL || reader->at[1] == '{')) {
         findings->reference = reader->out;
-    } else if (*reader->at == '`' && findings->backtick == NULL) {
-        findings->backtick = reader->out;
+    } else if (*reader->at == '`' && reader->backtick == NULL) {
+        reader->backtick = reader->out;
+    }
+    if (reader->command == NULL && strncmp(reader->at, "$(", 2) == 0 &&
+        begins_command(reader, reader->out, reader->at + 2, ')')) {
+        reader->command = reader->out;
     }
     copy_next(reader);
 }
@@ -117,13 +139,15 @@ static void read_unquoted(struct environment_reader *reader, bool is_new_word)
  * quote is missing. */
 static bool read_value(struct environment_reader *reader)
 {
-    const char *start = reader->out = reader->at;
+    reader->value = reader->out = reader->at;
+    reader->backtick = reader->command = NULL;
     bool is_closed = true;
     reader->findings = (struct environment_findings){0};
     for (skip(reader, BLANKS); is_at(reader, "'\""); skip(reader, BLANKS)) {
         is_closed = read_quoted(reader);
     }
-    read_unquoted(reader, reader->at != start);
+    read_unquoted(reader, reader->at != reader->value);
+    reader->findings.has_command = has_command(reader);
     return is_closed;
 }
 
@@ -189,6 +213,7 @@ char *environment_read_word(struct environment_reader *reader)
         return NULL;
     }
     char *word = reader->out = reader->at;
+    reader->value = word;
     if (is_at(reader, "'\"")) {
         (void)read_quoted(reader);
     }

@@ -12,7 +12,7 @@
 struct environment_findings {
     bool has_substitution; /* the value has $ or ` outside single quotes */
     const char *reference; /* points to a $ in the decoded value that a shell would expand; NULL: none */
-    const char *backtick;  /* likewise, the first ` */
+    bool has_command;      /* a shell would run a part of the value, as in db-`date +%F` or db-$(date +%F) */
     bool has_comment;
     bool has_shell_syntax; /* outside quotes, the value has a second word, an operator, a quote or a leading ~ */
 };
@@ -21,7 +21,11 @@ struct environment_findings {
 struct environment_reader {
     char *at, *out;
     int line;
-    struct environment_findings findings; /* for the current value */
+    /* for the current value: */
+    struct environment_findings findings;
+    const char *value;    /* its decoded text */
+    const char *backtick; /* its first ` that is neither escaped nor in single quotes; NULL: none */
+    const char *command;  /* likewise, its first $( that begins like a command */
 };
 
 /* A line that is neither empty nor a comment. Its strings point into the reader's text. */
