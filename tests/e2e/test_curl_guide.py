@@ -216,11 +216,11 @@ def test_each_sample_sends_the_zone_of_its_host_and_never_guesses():
     for host in (copied, misnamed):
         (host / "etc/localtime").write_bytes(london)
     linked = {"Europe/London": host_in("Europe/London"), "Etc/GMT+1": host_in("Etc/GMT+1"), "UTC": host_in("Etc/UTC")}
-    for text, zone, host in [*((text, *each) for text in (SCRIPT, GUARD_LINE, PYTHON) for each in linked.items()), (GUARD_LINE, "Europe/London", copied)]:
+    for text, zone, host in [(text, *each) for text in (SCRIPT, GUARD_LINE, PYTHON) for each in [*linked.items(), ("Europe/London", copied)]]:
         job = Job(text)
         equal(run(f"unset TZ; {job.command('first', node.http_port)}", host), (0, ""), text)
         equal(job.timetable(node)["timezone"], zone, text)
-    for text, advice in ((SCRIPT, "timezone=Europe/Berlin"), (GUARD_LINE, "--timezone Europe/Berlin")):
+    for text, advice in ((SCRIPT, "timezone=Europe/Berlin"), (GUARD_LINE, "--timezone Europe/Berlin"), (PYTHON, "Europe/Berlin")):
         job = Job(text)
         code, output = run(f"unset TZ; {job.command('first', node.http_port)}", misnamed)
         check(code != 0 and advice in output and not job.runs(), f"{text} ended with {code}: {output}")
@@ -236,6 +236,26 @@ def test_guard_sh_recognizes_utc_without_its_name() -> None:
             remove = "" if localtime else "rm /etc/localtime; "
             equal(run(f"unset TZ; {remove}{job.command('first', node.http_port)}", host), (0, ""), f"{remove}{stale_name}")
             equal(job.timetable(node)["timezone"], "UTC", "the zone")
+
+
+@marks.root
+def test_a_host_without_a_zone_name_is_on_utc_only_if_its_offset_is_always_zero():
+    node = shared_cluster().nodes[0]
+    endpoint = "BATON_ENDPOINT=http://127.0.0.1:7420"
+    baton_run = f"#!/bin/sh\n{endpoint} {harness.BATON} run $(basename /locks/nightly) --cron '0 3 * * *' -- /usr/local/bin/backup\n"
+    package = f"""#!/bin/sh\n{endpoint} PYTHONPATH={REPOSITORY}/client/python python3 -Bc 'import baton_client, os
+with baton_client.Client().lock(os.path.basename("/locks/nightly"), cron="0 3 * * *"): os.system("/usr/local/bin/backup")'\n"""
+    for copied in (None, "UTC", "Europe/London"):
+        host = create_host({})
+        if copied:
+            (host / "etc/localtime").write_bytes(pathlib.Path("/usr/share/zoneinfo", copied).read_bytes())
+        for text in (SCRIPT, PYTHON, baton_run, package):
+            job = Job(text)
+            code, output = run(f"unset TZ; {job.command('first', node.http_port)}", host)
+            if copied == "Europe/London":
+                check(code != 0 and "zone" in output and not job.runs(), f"{text} ended with {code}: {output}")
+            else:
+                equal((code, job.runs(), job.timetable(node).get("timezone")), (0, ["first"], "UTC"), f"{copied}: {text}: {output}")
 
 
 @marks.root

@@ -119,7 +119,7 @@ def _zone_of_file(setting: str, version: object) -> str:
     names = [path for path in (setting, link, os.path.realpath(setting)) if "zoneinfo/" in path]
     with contextlib.suppress(OSError):
         names += Path("/etc/timezone").read_text("utf-8").split()[:1]
-    for name in map(zone_name, names):
+    for name in map(zone_name, [*names, "UTC"]):
         if not _is_stale(name):
             return name
     raise InvalidArgument("this host's time zone has no IANA name: pass timezone=")

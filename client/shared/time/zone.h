@@ -59,9 +59,9 @@ struct stat;
 bool zone_stat(const char *name, struct stat *status);
 
 /* Finds the name of this host's time zone: in TZ if it is set and `obeys_tz` is true, else from the link
- * /etc/localtime, else in /etc/timezone. A name that comes from a path or a file is skipped if its offsets differ from
- * those of the zone file in use. The name may still be invalid, which `zone_make` detects. On failure, returns false
- * and writes the reason to `why`. */
+ * /etc/localtime, else in /etc/timezone, else UTC. Except for a plain name in TZ, a name is skipped if its offsets
+ * differ from those of the zone file in use. The name may still be invalid, which `zone_make` detects. On failure,
+ * returns false and writes the reason to `why`. */
 bool zone_host_name(bool obeys_tz, char name[ZONE_NAME_BYTES], char *why, size_t why_size);
 
 /* The index of the span that contains `at_s`, or 0 if `at_s` is before the first span. */

@@ -87,7 +87,7 @@ static bool name_of_system(char name[ZONE_NAME_BYTES], char *why, size_t why_siz
     if (access(LOCALTIME, F_OK) != 0) {
         return keep("UTC", name); /* the C library also falls back to UTC */
     }
-    if (name_of_file(LOCALTIME, name) || name_in_etc_timezone(name)) {
+    if (name_of_file(LOCALTIME, name) || name_in_etc_timezone(name) || keep_for(LOCALTIME, "UTC", name)) {
         return true;
     }
     (void)snprintf(why, why_size,
