@@ -157,9 +157,9 @@ def test_a_zone_in_a_comment_goes_before_the_variable_that_debians_cron_ignores(
 
 
 @marks.root
-def test_adopt_warns_of_settings_without_the_colon() -> None:
-    listing = adopt(create_host(CRONIE | {"etc/cron.d/shop": "# baton hosts=each\n0 3 * * * root true\n0 4 * * * root true\n"}))
-    equal(["is ignored" in rows(listing)[f"/etc/cron.d/shop:{line}"] for line in (2, 3)], [True, False], listing)
+def test_adopt_warns_of_an_ignored_comment_without_the_colon() -> None:
+    listing = adopt(create_host(CRONIE | {"etc/cron.d/shop": "# baton job=shop\n0 3 * * * root true\n# baton hosts=each\n0 4 * * * root true\n"}))
+    equal(["is ignored" in rows(listing)[f"/etc/cron.d/shop:{line}"] for line in (2, 4)], [True, False], listing)
 
 
 @marks.root

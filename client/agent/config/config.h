@@ -50,7 +50,8 @@ struct config_file {
     int error_line;
     const char *awaited_user; /* the user's name, if an included file was rejected for an unknown user; else NULL */
     const char *stamp;        /* the file's config_stamps value just before it was read; NULL: it was not read */
-    bool is_in_directory;     /* found in a directory of crontabs, or by an `include` pattern */
+    const struct ignored_comment *ignored_comments; /* see reader/mistyped.c */
+    bool is_in_directory;                           /* found in a directory of crontabs, or by an `include` pattern */
     bool is_absent;
 };
 

@@ -155,6 +155,7 @@ enum { PATH_SHOWN_BYTES = 120 };
 bool loader_refuse_job(struct loader *loader, struct config_job *job, const char *key, const char *cause)
 {
     if (!loader->options->is_tolerant) {
+        loader->is_tolerable = true;
         return rejection_explain(loader, cause);
     }
     char problem[CONFIG_WHY_BYTES];

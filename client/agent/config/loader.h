@@ -52,8 +52,9 @@ struct loader {
     const char *line_error;         /* the last error's summary, if omitting one job resolves it; else NULL */
     int64_t now_s;
     bool has_include;
-    bool must_repeat; /* a file has failed, and the attempt goes on only to find other files that fail */
-    bool is_id_taken; /* the last error is that another file has the job's id */
+    bool must_repeat;  /* a file has failed, and the attempt goes on only to find other files that fail */
+    bool is_id_taken;  /* the last error is that another file has the job's id */
+    bool is_tolerable; /* the load has failed for an error that, with `is_tolerant`, would not reject the file */
     bool has_warned_of_mailer;
     bool has_warned_of_setuid_default;
     char *why;                  /* the last error's message, in a buffer of CONFIG_WHY_BYTES */

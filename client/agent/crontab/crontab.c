@@ -157,8 +157,8 @@ static bool looks_like_settings(char *text)
 }
 
 /* Recognizes a settings comment with a mistyped beginning, such as "baton hosts=each" without the colon. Returns the
- * correct beginning, or NULL for an ordinary comment. */
-static const char *find_intended_prefix(char *text)
+ * correct beginning and sets *settings to what follows, or returns NULL for an ordinary comment. */
+static const char *find_intended_prefix(char *text, char **settings)
 {
     static const char *const forms[][2] = {
         {"defaults", "baton defaults:"}, {"default", "baton defaults:"}, {"", "baton:"}};
@@ -172,10 +172,28 @@ static const char *find_intended_prefix(char *text)
         rest += strspn(rest, separators);
         bool begins_word = strchr(BLANKS ":;", rest[-1]) != NULL; /* false for a comment such as BATON_TTL=1m */
         if (begins_word && looks_like_settings(rest)) {
+            *settings = rest;
             return forms[i][1];
         }
     }
     return NULL;
+}
+
+/* Adds the settings of a comment with a mistyped beginning: all of them, or none if one can't be obeyed. */
+static bool parse_mistyped(struct parser *parser, const char *intended, char *rest)
+{
+    struct crontab *crontab = parser->crontab;
+    const size_t count = crontab->count;
+    enum crontab_kind kind = strcmp(intended, "baton:") == 0 ? CRONTAB_SETTING : CRONTAB_DEFAULT;
+    while (*rest != 0) {
+        struct crontab_item *item = parse_setting(parser, kind, &rest) ? &crontab->items[crontab->count - 1] : NULL;
+        if (item == NULL || !crontab_may_obey(item->name, item->value)) {
+            crontab->count = count;
+            return add(parser, (struct crontab_item){CRONTAB_MISTYPED, .intended = intended});
+        }
+        item->intended = intended;
+    }
+    return true;
 }
 
 static bool parse_comment(struct parser *parser, char *text)
@@ -184,9 +202,9 @@ static bool parse_comment(struct parser *parser, char *text)
     enum crontab_kind kind = rest != NULL ? CRONTAB_SETTING : CRONTAB_DEFAULT;
     rest = rest != NULL ? rest : after(text, "baton defaults:");
     if (rest == NULL) {
-        const char *prefix = find_intended_prefix(text);
+        const char *prefix = find_intended_prefix(text, &rest);
         if (prefix != NULL) {
-            return add(parser, (struct crontab_item){CRONTAB_MISTYPED, .name = prefix});
+            return parse_mistyped(parser, prefix, rest);
         }
         return !looks_like_job(text) || add(parser, (struct crontab_item){.kind = CRONTAB_DISABLED});
     }

@@ -23,7 +23,7 @@ enum crontab_kind {
     CRONTAB_DEFAULT,  /* one KEY=VALUE of a `# baton defaults:` comment; sets `name` and `value` */
     CRONTAB_JOB,      /* a job line; sets `timetable`, `user` and `command` */
     CRONTAB_DISABLED, /* a job that is commented out */
-    CRONTAB_MISTYPED, /* a settings comment with a mistyped beginning; `name` is the correct beginning */
+    CRONTAB_MISTYPED, /* a settings comment that is ignored for its mistyped beginning; sets `intended` */
 };
 
 /* One variable, setting or job of a crontab. A comment with several settings yields one item for each. The strings
@@ -33,6 +33,7 @@ struct crontab_item {
     int line;
     const char *name;
     const char *value;
+    const char *intended;  /* if the item's comment has a mistyped beginning: the correct one; else NULL */
     const char *timetable; /* the time fields, separated by single spaces; may be "@reboot" */
     const char *user;      /* NULL if the file has no user column */
     const char *command;   /* as written, with % and backslashes */
@@ -56,6 +57,9 @@ bool crontab_parse(char *text, size_t len, bool has_users, struct crontab *cront
 /* Like crontab_parse, but also accepts the time fields of supercronic, a cron for containers. Six fields end with a
  * year, and seven also begin with seconds. */
 bool crontab_parse_with_seconds(char *text, size_t len, bool has_users, struct crontab *crontab);
+
+/* Whether a comment with a mistyped beginning may set `name` to `value`. */
+bool crontab_may_obey(const char *name, const char *value);
 
 /* If `line` has the form NAME=value, splits it in place and sets *name and *value. Otherwise returns false. */
 bool crontab_parse_variable(char *line, const char **name, const char **value);

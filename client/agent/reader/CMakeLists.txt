@@ -5,6 +5,7 @@ add_library(baton_agent_reader STATIC
     crontab_parts.c
     crontabs.c
     fallback.c
+    mistyped.c
     reader.c
     salvage.c
     yaml_config.c

@@ -435,6 +435,7 @@ static bool skip_line(struct reader *reader, const struct crontab_item *item, co
     const char *user = loader->accounts != accounts && loader->accounts->user == NULL ? loader->accounts->name : NULL;
     const char *summary = user != NULL ? "its user is unknown or not available to the agent" : loader->line_error;
     bool is_tolerated = loader->options->is_tolerant && summary != NULL;
+    loader->is_tolerable = summary != NULL && !is_tolerated;
     struct config_error *error = is_tolerated ? loader_add_error(loader, item->line, summary, loader->why) : NULL;
     if (error == NULL) {
         return false;
@@ -527,7 +528,7 @@ static bool read_item(struct reader *reader, const struct crontab_item *item)
     }
     if (item->kind == CRONTAB_MISTYPED) {
         loader_warn(reader->loader, place_of(reader, item),
-                    "this comment is ignored: settings must follow \"# %s\", with the colon", item->name);
+                    "this comment is ignored: settings must follow \"# %s\", with the colon", item->intended);
         return true;
     }
     if (item->kind == CRONTAB_JOB) {
@@ -544,7 +545,7 @@ static bool read_item(struct reader *reader, const struct crontab_item *item)
     return true;
 }
 
-bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_users)
+bool crontab_file_read(struct loader *loader, char *text)
 {
     struct reader reader = {.loader = loader,
                             .is_packaged = !loader->options->is_portable && host_local_is_packaged(loader->file.file)};
@@ -554,8 +555,7 @@ bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_u
         return false;
     }
     struct crontab crontab = {0};
-    bool is_valid =
-        (loader->options->has_seconds ? crontab_parse_with_seconds : crontab_parse)(text, len, has_users, &crontab);
+    bool is_valid = mistyped_parse(loader, loader->source, text, &crontab);
     if (loader->options->only_identity) {
         is_valid = read_identity(loader, &crontab, is_valid ? 0 : crontab.error_line);
         free(crontab.items);
@@ -579,9 +579,11 @@ bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_u
         is_valid = read_item(&reader, &crontab.items[i]);
     }
     if (is_valid && reader.settings.first != NULL) {
-        is_valid =
-            crontabs_report_dropped(loader, reader.settings.first->place,
-                                    "no job follows these settings: put them above the job's line, or delete them", "");
+        static const char cause[] = "no job follows these settings: put them above the job's line, or delete them";
+        const struct place place = reader.settings.first->place;
+        is_valid = mistyped_find_suspect(&crontab, place.line) == place.line
+                       ? loader_fail(loader, place, "%s", cause) /* the next attempt ignores the comment */
+                       : crontabs_report_dropped(loader, place, cause, "");
     }
     free(crontab.items);
     return is_valid && job_keys_check_defaults(loader, &reader.defaults);

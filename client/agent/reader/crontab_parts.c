@@ -9,6 +9,7 @@
 bool crontabs_report_dropped(struct loader *loader, struct place place, const char *cause, const char *detail)
 {
     (void)loader_fail(loader, place, "%s%s", cause, detail);
+    loader->is_tolerable = !loader->options->is_tolerant;
     return loader->options->is_tolerant && loader_add_error(loader, place.line, cause, loader->why) != NULL;
 }
 

@@ -16,8 +16,7 @@ static bool read_file(struct loader *loader, const struct config_file *file)
         return true;
     }
     char *text = client_arena_alloc(&loader->arena, file->len + 1);
-    return text != NULL && crontab_file_read(loader, memcpy(text, file->text, file->len), file->len,
-                                             loader->options->format == CONFIG_SYSTEM_CRONTAB);
+    return text != NULL && crontab_file_read(loader, memcpy(text, file->text, file->len));
 }
 
 static bool read_jobs(struct loader *loader, const struct config_file *file)

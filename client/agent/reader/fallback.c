@@ -45,12 +45,16 @@ bool fallback_prepare(const struct loader *loader, struct config_files *files)
 {
     const struct config *previous = loader->options->previous;
     struct config_file *file = file_at_fault(loader, files);
+    if (file != NULL && !loader->is_tolerable && mistyped_ignore_suspect(loader, files, file)) {
+        return true;
+    }
     bool is_essential = files->format == CONFIG_YAML ? file == files->list : files->is_single && previous == NULL;
     if (!loader->options->is_tolerant || file == NULL || is_essential || (file->error != NULL && file->text == NULL)) {
         return false;
     }
     free(file->text);
     file->text = NULL;
+    file->ignored_comments = NULL;
     if (file->error != NULL) {
         return true;
     }

@@ -473,11 +473,19 @@ static void test_comments_set_keys(void **state)
 static void test_mistyped_settings_get_a_warning_and_prose_does_not(void **state)
 {
     static const char *const rows[][2] = {
-        {"# baton hosts=each", "\"# baton:\""},
+        {"# baton hosts=each job=other", "\"# baton:\""},
+        {"# baton schedule=other", "\"# baton:\""},
+        {"# baton prefix=other.", "\"# baton:\""},
+        {"# baton hosts=all", "\"# baton:\""},
+        {"# baton attempts=2 parallel=2", "\"# baton:\""},
+        {"# baton hosts=each timezone=Mars/Olympus", "\"# baton:\""},
+        {"# baton hosts=each limit=nothing", "\"# baton:\""},
+        {"# baton window=1s", "\"# baton:\""},
+        {"# baton retry=1\n# baton: retry=1", "\"# baton:\""},
         {"#baton : x=y", "\"# baton:\""},
         {"## Baton; hosts = each on_failure='echo no' # why", "\"# baton:\""},
-        {"# baton defaults attempts=2", "\"# baton defaults:\""},
-        {"# baton-default: attempts=2", "\"# baton defaults:\""},
+        {"# baton defaults parallel=2", "\"# baton defaults:\""},
+        {"# baton-default: attempts=two", "\"# baton defaults:\""},
         {"# Baton: attempts=2", NULL},
         {"# baton", NULL},
         {"# baton runs this with hosts=each", NULL},
@@ -500,6 +508,23 @@ static void test_mistyped_settings_get_a_warning_and_prose_does_not(void **state
         }
         config_close(config);
     }
+}
+
+static void test_valid_settings_count_without_the_colon(void **state)
+{
+    (void)state;
+    struct config *config = load("# baton defaults retry=2\n"
+                                 "# baton hosts=each on_failure='echo no'\n# baton: parallel=2\n0 3 * * * each\n"
+                                 "# baton parallel=2\n0 4 * * * one\n"
+                                 "# baton hosts=each\n");
+    assert_true(config->jobs[0].spec.is_rolling);
+    assert_string_equal(config->jobs[0].spec.on_failure[2], "echo no");
+    assert_false(config->jobs[1].spec.is_rolling);
+    assert_int_equal(config->jobs[1].spec.retry, 2);
+    assert_int_equal(config->warning_count, 2);
+    assert_has(config->warnings[0], ":5: warning: this comment is ignored");
+    assert_has(config->warnings[1], ":7: warning: this comment is ignored");
+    config_close(config);
 }
 
 static void test_what_has_no_effect_gets_a_warning(void **state)
@@ -634,6 +659,7 @@ int main(void)
         cmocka_unit_test(test_an_id_depends_on_its_own_line_only),
         cmocka_unit_test(test_comments_set_keys),
         cmocka_unit_test(test_mistyped_settings_get_a_warning_and_prose_does_not),
+        cmocka_unit_test(test_valid_settings_count_without_the_colon),
         cmocka_unit_test(test_what_has_no_effect_gets_a_warning),
         cmocka_unit_test(test_errors_have_place_and_cause),
         cmocka_unit_test(test_the_user_column),

@@ -1,0 +1,22 @@
+/* Decides which settings count in a comment with a mistyped beginning, such as "# baton hosts=each".
+ *
+ * Agents of 1.1.0 ignore such a comment. If it renamed a job, they and newer agents would each run the job, under two
+ * names. That rules out `job`, and the agent's own keys, among which is `prefix`. */
+#include <string.h>
+
+#include "agent/crontab/crontab.h"
+#include "run/spec/reader.h"
+
+bool crontab_may_obey(const char *name, const char *value)
+{
+    const struct key *key = key_find(spec_keys, name);
+    if (key == NULL || strcmp(key->name, "job") == 0) {
+        return false;
+    }
+    struct client_arena *arena = NULL;
+    struct spec_reader reader = {.source = SPEC_CRONTAB, .arena = &arena, .label = name};
+    struct spec spec = {0};
+    bool is_valid = spec_read(&reader, key, value, NULL, &spec);
+    client_arena_close(arena);
+    return is_valid;
+}
