@@ -11945,6 +11945,10 @@ components:
           description: Only with `phase`. When that phase began.
           type: string
           format: date-time
+        idle:
+          description: Present, and true, only if the host has no job, node or lock, takes no part in a rolling job, and has no agent
+            with `rejected` or `over_limit`. It is then no problem when it is down.
+          type: boolean
         drained:
           description: Whether the host is drained.
           type: boolean

@@ -7885,6 +7885,11 @@ components:
           type: string
           enum: [verifying, rebooting]
         phase_since: *lock_phase_since
+        idle:
+          description: >-
+            Present, and true, only if the host has no job, node or lock, takes no part in a rolling job, and has no agent with
+            `rejected` or `over_limit`. It is then no problem when it is down.
+          type: boolean
         drained: *host_drained
         drain:
           description: Null unless the host is drained.

@@ -183,16 +183,17 @@ void subject_leave_out(struct subject *job, const char *host, bool is_drained)
 /* ---- hosts ---- */
 
 /* Builds the subject for a host or an agent, which is either up or down. With `is_excused`, such as during a reboot,
- * being down is no problem and being up is no recovery. */
-static struct subject presence_of(const json_t *object, bool is_excused)
+ * being down is no problem and being up is no recovery. With `is_idle`, no outage is a problem, but being up still ends
+ * one that was reported before the host became idle. */
+static struct subject presence_of(const json_t *object, bool is_excused, bool is_idle)
 {
     bool is_down = result_has_string(object, "state", "down");
     return (struct subject){
         .state = is_down || is_excused ? STATE_SILENT : STATE_CLEAR,
-        .shows_problem = is_down && !is_excused,
+        .shows_problem = is_down && !is_excused && !is_idle,
         .problem = PROBLEM_DOWN,
         .since_ms = instant_of(object, "since"),
-        .problem_ms = instant_of(object, "last_down_at"),
+        .problem_ms = is_idle ? 0 : instant_of(object, "last_down_at"),
         .in_a_row = NOT_COUNTED,
     };
 }
@@ -222,12 +223,13 @@ void observation_add_host(struct observation *observation, const json_t *host)
     const char *name = result_string(host, "name");
     const json_t *agents = json_object_get(host, "agents");
     bool is_rebooting = text_of(host, "phase") != NULL;
-    struct subject whole = presence_of(host, is_rebooting);
+    bool is_idle = json_is_true(json_object_get(host, "idle"));
+    struct subject whole = presence_of(host, is_rebooting, is_idle);
     whole.is_in_use = json_integer_value(json_object_get(host, "job_count")) > 0;
     bool was_host_down = agents_went_down_together(agents, whole.problem_ms);
     for (size_t i = 0; i < json_array_size(agents); i++) {
         const json_t *agent = json_array_get(agents, i);
-        struct subject part = presence_of(agent, whole.state != STATE_CLEAR);
+        struct subject part = presence_of(agent, whole.state != STATE_CLEAR, is_idle);
         char part_name[SUBJECT_KEY_BYTES];
         (void)snprintf(part_name, sizeof part_name, "%s/%s", name, result_string(agent, "name"));
         if (was_host_down) {

@@ -60,6 +60,7 @@ struct api_host {
     const struct freeze_view *drain;    /* NULL if the host is not drained */
     enum grant_phase phase;             /* the phase of the host's reboot */
     int64_t phase_wall_ms;
+    bool is_idle;
     struct api_agent agents[LIMIT_HOST_AGENTS];
     size_t n_agents;
     size_t job_count;

@@ -21,6 +21,26 @@ static struct host_cursor hosts_seek(const struct lock_table *table, struct slic
     return at;
 }
 
+/* Whether the host has no job, node or lock, and takes no part in a rolling job. An agent with a rejection may have
+ * jobs that it could not list. */
+static bool host_is_idle(const struct lock_table *table, const struct host_view *host)
+{
+    for (const struct agent_view *agent = host->agents; agent < host->agents + host->n_agents; agent++) {
+        if (job_list_size(agent->jobs) > 0 || slice_is_present(agent->image->rejection)) {
+            return false;
+        }
+    }
+    struct slice node;
+    for (size_t i = 0; slice_is_present(node = lock_table_node_at(table, i)); i++) {
+        if (slice_equal(lock_table_node_host(table, node), host->name)) {
+            return false;
+        }
+    }
+    struct table_cursor locks;
+    table_seek_held_by(table, host->name, slice_of(""), &locks);
+    return table_next(&locks) == NULL && pool_first(table, pool_of(POOL_HOST, host->name), 0) == NULL;
+}
+
 static bool hosts_next(const struct lock_table *table, struct host_cursor *at, struct host_view *view)
 {
     if (at->agent == NULL && at->drain == NULL) {
@@ -41,6 +61,7 @@ static bool hosts_next(const struct lock_table *table, struct host_cursor *at, s
         CHECK(view->n_agents < LIMIT_HOST_AGENTS);
         view->agents[view->n_agents++] = (struct agent_view){.image = &at->agent->image, .jobs = at->agent->list};
     }
+    view->is_idle = view->n_agents > 0 && host_is_idle(table, view);
     return true;
 }
 

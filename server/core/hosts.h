@@ -26,6 +26,7 @@ struct host_view {
     struct freeze_view drain;
     enum grant_phase phase; /* the phase of the grant that reboots the host; PHASE_NONE: it is not rebooting */
     int64_t phase_wall_ms;
+    bool is_idle; /* it has agents, but nothing depends on it, so it is no problem when it is down */
 };
 
 /* Fills `view`, or returns false if the host is unknown. */

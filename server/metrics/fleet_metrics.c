@@ -100,7 +100,7 @@ struct host_step {
 static void count_agent(struct fleet_metrics *metrics, const struct host_view *host, const struct agent_image *agent)
 {
     metrics->agents[agent->state]++;
-    if (agent->state == AGENT_DOWN && !host->is_drained && host->phase == PHASE_NONE &&
+    if (agent->state == AGENT_DOWN && !host->is_drained && host->phase == PHASE_NONE && !host->is_idle &&
         metrics->n_agent_samples++ < LIMIT_METRIC_SCHEDULES) {
         struct labels labels;
         labels_clear(&labels);
@@ -212,7 +212,7 @@ void fleet_metrics_render(const struct fleet_metrics *metrics, struct buffer *te
     exposition_number(text, "baton_hosts_drained", NULL, metrics->n_drained);
     put_presence(text, "baton_agents", metrics->agents, "Agents by state.");
     exposition_family(text, agent_family, "gauge",
-                      "1 for each agent that is down on a host that is neither drained nor rebooting.");
+                      "1 for each agent that is down on a host that is not drained, idle or rebooting.");
     buffer_append_slice(text, buffer_slice(&metrics->agent_samples));
     exposition_family(
         text, reboot_family, "gauge",

@@ -17,7 +17,7 @@ static void add_down_host(struct problem_list *list, const struct host_facts *ho
             down = agent;
         }
     }
-    if (down == NULL) {
+    if (down == NULL || host->is_idle) {
         return;
     }
     bool is_down = deciding->state == AGENT_DOWN;

@@ -20,6 +20,7 @@ struct host_facts {
     struct slice name;
     struct agent_facts agents[LIMIT_HOST_AGENTS]; /* only the agents that the client may see */
     size_t n_agents;
+    bool is_idle; /* as in `struct host_view` */
     int64_t wall_ms;
     bool (*shows_job)(const void *scope, struct slice id);
     const void *scope;

@@ -110,6 +110,7 @@ static size_t host_describe(const struct request *request, const struct job_scop
         .drain = host->whole->is_drained ? &host->whole->drain : NULL,
         .phase = host->whole->phase,
         .phase_wall_ms = host->whole->phase_wall_ms,
+        .is_idle = host->whole->is_idle,
         .n_agents = host->n_agents,
         .job_count = jobs.count,
         .jobs = jobs.ids,

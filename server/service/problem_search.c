@@ -64,6 +64,7 @@ static void search_host(struct problem_search *search, const struct host_view *h
 {
     struct host_facts facts = {.name = host->name,
                                .n_agents = host->n_agents,
+                               .is_idle = host->is_idle,
                                .wall_ms = search->wall_ms,
                                .shows_job = scope_has_job,
                                .scope = &search->scope};

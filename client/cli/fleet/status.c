@@ -26,7 +26,7 @@ struct overview {
 
     json_t *counts;
     bool is_restored;
-    /* For --json: the hosts that are down or have an agent down, except drained and rebooting ones. */
+    /* For --json: the hosts that are down or have an agent down, except drained, idle and rebooting ones. */
     struct spool hosts;
     int64_t down_count;
     int64_t agent_down_count;
@@ -43,7 +43,7 @@ static void hosts_read(struct overview *overview)
     (void)collection_list(&pages, overview->request, &collection_hosts, "down,agent_down", overview->prefix);
     overview->drained_count = field_number(json_object_get(pages.page, "counts"), "drained");
     for (json_t *host; (host = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
-        if (field_flag(host, "drained") || result_string(host, "phase")[0] != 0) {
+        if (field_flag(host, "drained") || field_flag(host, "idle") || result_string(host, "phase")[0] != 0) {
             continue;
         }
         bool is_down = result_has_string(host, "state", "down");

@@ -91,6 +91,9 @@ static void put_host_fields(struct json_writer *json, const struct api_host *hos
     json_put_text(json, "name", host->name);
     put_presence(json, &presence);
     render_phase(json, host->phase, host->phase_wall_ms);
+    if (host->is_idle) {
+        json_put_flag(json, "idle", true);
+    }
     json_put_flag(json, "drained", host->drain != NULL);
     render_drain(json, host->drain);
     put_jobs(json, host);

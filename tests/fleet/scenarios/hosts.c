@@ -39,6 +39,70 @@ SCENARIO_WITH_NODES(an_agent_without_jobs_is_up_until_it_stops, 3)
     expect_text(warnings_of(a), "");
 }
 
+static void expect_problem_of_host(const char *name, bool is_expected)
+{
+    const json_t *problem = json_find(json_object_get(http("GET /status"), "problems"), "name", name);
+    expect_int(problem != NULL, is_expected);
+    expect_int(strstr(leader_metrics(), format("host=\"%s\"", name)) != NULL, is_expected);
+}
+
+SCENARIO(an_idle_host_is_no_problem_while_it_is_down_or_afterwards)
+{
+    baton_start("alerts", "notify --webhook-file webhook");
+    struct agent *idle = agent_start("idle", "jobs: []");
+    advance_by(MINUTE_MS);
+    agent_kill(idle);
+    advance_by(10 * MINUTE_MS);
+    expect_contains(output_of(baton("hosts")), "down");
+    expect_problem_of_host("idle", false);
+    const struct process *status = baton("status");
+    expect_int(status->exit_code, 0);
+    expect_lacks(output_of(status), "down");
+    agent_launch(idle);
+    advance_by(5 * MINUTE_MS);
+    agent_reload(idle, AT_NOON);
+    advance_by(5 * MINUTE_MS);
+    expect_text(webhook_changes(), "");
+}
+
+SCENARIO(a_down_host_without_jobs_is_a_problem_if_something_depends_on_it)
+{
+    const char *const names[] = {"peer", "rolling", "rejected", "over"};
+    const char *const details[] = {"", "", ", 'rejected': 'line 1'",
+                                   ", 'rejected': 'too many', 'rejected_kind': 'over_limit'"};
+    node_place(0, host("with-node"));
+    advance_by(10 * SECOND_MS);
+    agent_kill(agent_start("with-node", "jobs: []"));
+    peer_acquire("held", "");
+    const json_t *turn =
+        http("POST /locks/patch@rolling {'holder': 'rolling', 'ttl_ms': 60000, 'constraints': {'job': 'patch'}}");
+    peer_release("patch@rolling", json_integer_value(json_object_get(turn, "token")), "succeeded");
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        http("POST /heartbeats {'host': '%s', 'agent': 'main', 'jobs': []%s}", names[i], details[i]);
+    }
+    advance_by(2 * MINUTE_MS);
+    expect_problem_of_host("with-node", true);
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        expect_problem_of_host(names[i], true);
+    }
+}
+
+SCENARIO(a_reported_host_recovers_although_it_has_become_idle)
+{
+    baton_start("alerts", "notify --webhook-file webhook");
+    struct agent *agent = agent_start("peer", "jobs: []");
+    json_int_t token = peer_acquire("held", "");
+    agent_kill(agent);
+    advance_by(10 * MINUTE_MS);
+    expect_json(webhook_message("peer", "down"), "{}");
+    peer_release("held", token, "succeeded");
+    advance_by(10 * MINUTE_MS);
+    expect_problem_of_host("peer", false);
+    agent_launch(agent);
+    advance_by(10 * MINUTE_MS);
+    expect_json(webhook_message("peer", "up"), "{}");
+}
+
 SCENARIO(a_reload_stops_the_former_identity)
 {
     struct agent *agent = agent_start("old", "name: first\n" AT_NOON);

@@ -30,7 +30,7 @@ SCENARIO_WITH_NODES(an_idle_notifier_reads_one_list_and_misses_no_brief_failure,
 
 SCENARIO(a_host_that_was_down_during_a_gap_is_reported_although_all_is_well)
 {
-    struct agent *agent = agent_start("web-1", "jobs: []");
+    struct agent *agent = agent_start("web-1", "jobs: [{job: backup, cron: '0 12 * * *', shell: work 1m}]");
     struct process *first = baton_start("first", NOTIFY);
     advance_by(10 * SECOND_MS);
     process_signal(first, SIGTERM);
