@@ -165,6 +165,15 @@ def test_a_daemon_lives_on_unless_another_try_can_follow() -> None:
                 wait_for((home / "printed").exists, "the daemon can still print")
 
 
+def test_a_daemon_holds_only_the_stream_that_it_has_open() -> None:
+    with open_directory() as home:
+        script = f"setsid -f {GATE} go >/dev/null; echo done"
+        line = [harness.BATON, "run", unique("stream"), "--ttl", "1m", "--report-output", "--", "sh", "-c", script]
+        ran = subprocess.run(line, cwd=home, env=environment(service()), stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, timeout=30, check=True)
+        (home / "go").touch()
+        equal(ran.stdout, b"done\n", "the output")
+
+
 def test_a_crontab_may_set_children_and_drain() -> None:
     short, long = unique("short"), unique("long")
     crontab = (f"# baton defaults: children=stop\n# baton: schedule={short}\n@manual sleep 60 & echo $! >short; exit 3\n"

@@ -292,6 +292,17 @@ static void write_raw(struct process *process, struct stream *stream)
     }
 }
 
+/* Closes the destination of a stream that has ended. Its reader, such as a shell's `$(…)`, would otherwise wait for a
+ * daemon that has only the other stream open. Log records and sendmail need the destinations until the end. */
+static void pass_on_end(const struct process *process, struct stream *stream)
+{
+    const struct relay_options *options = &process->setup->options;
+    if (stream->pipe < 0 && stream->destination >= 0 && !options->is_labelled && options->mail == NULL) {
+        (void)close(stream->destination);
+        stream->destination = -1;
+    }
+}
+
 /* Writes both streams to the log until all complete lines are written. Then moves the incomplete lines to the front of
  * their buffers. */
 static void write_round(struct process *process)
@@ -308,6 +319,7 @@ static void write_round(struct process *process)
         stream->written -= stream->complete;
         memmove(stream->bytes, stream->bytes + stream->complete, stream->len);
         stream->complete = 0;
+        pass_on_end(process, stream);
     }
     if (process->has_finished) {
         (void)alarm(0);
