@@ -157,9 +157,13 @@ def test_a_zone_in_a_comment_goes_before_the_variable_that_debians_cron_ignores(
 
 
 @marks.root
-def test_adopt_warns_of_an_ignored_comment_without_the_colon() -> None:
-    listing = adopt(create_host(CRONIE | {"etc/cron.d/shop": "# baton job=shop\n0 3 * * * root true\n# baton hosts=each\n0 4 * * * root true\n"}))
+def test_adopt_moves_a_comment_without_its_colon_or_warns_of_it() -> None:
+    host = create_host(CRONIE | {"etc/cron.d/shop": "# baton job=shop\n0 3 * * * root true\n# baton hosts=each\n0 4 * * * root true\n"})
+    listing = adopt(host)
     equal(["is ignored" in rows(listing)[f"/etc/cron.d/shop:{line}"] for line in (2, 4)], [True, False], listing)
+    with agent_on(host):
+        adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop:4")
+    check("\n# baton hosts=each\n" in agent_files(host)[0].read_text(), "the job keeps its setting")
 
 
 @marks.root
