@@ -18,6 +18,7 @@
 #include "base/log/log_queue.h"
 #include "lib/lock.h"
 #include "lib/result.h"
+#include "run/occurrence/cron_zone.h"
 #include "shared/system/errors.h"
 
 /* A second stop request within this time counts as the same request. For example, `timeout` sends its signal both to
@@ -166,6 +167,20 @@ static struct job_result run_job(struct attempt *attempt, struct job_options job
     return result;
 }
 
+/* Whether the command should lead a process group, as cron's jobs do. Anywhere else, a terminal or a supervisor may
+ * signal the group of this process, and means the command too. A job of cron can make a terminal, as `expect` does. */
+static bool needs_own_group(const struct run *run)
+{
+    if (run->options.is_agents) {
+        return true;
+    }
+    int terminal = open("/dev/tty", O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (terminal >= 0) {
+        (void)close(terminal);
+    }
+    return terminal < 0 && cron_zone_has_daemon();
+}
+
 static struct job_result execute(struct attempt *attempt)
 {
     struct run *run = attempt->run;
@@ -181,6 +196,7 @@ static struct job_result execute(struct attempt *attempt)
         .kill_after_ms = run->grant.stop_times.kill_after_ms,
         .keeps_children = spec->children == CHILDREN_KEEP,
         .wait_ms = CLOCK_HOUR_MS,
+        .note_group = needs_own_group(run) ? record_note_group : NULL,
         .output_fds = run->relay.shared != NULL ? run->relay.fds : NULL,
     };
     /* A failed command's daemons must not run beside the next try. */

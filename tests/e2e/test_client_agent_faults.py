@@ -31,7 +31,7 @@ def test_a_restart_releases_only_the_locks_of_jobs_that_are_gone():
     gone, running, escaped, rebooted = (fresh() for _ in range(4))
     state = new_path("state")
     state.mkdir()
-    script = 'sleep 1000 & echo "$BATON_SCHEDULE $!" >>"$JOURNAL"; wait'
+    script = 'env -i sleep 1000 & echo "$BATON_SCHEDULE $!" >>"$JOURNAL"; wait'
     agent = Agent([nightly(name, script, ttl="1h") for name in (gone, running, escaped, rebooted)], at=ON_TIME, env={"STATE_DIRECTORY": str(state)})
     sleeps = {line.split()[0]: int(line.split()[1]) for line in agent.wait_lines(4)}
     trees = {name: next(tree for tree in map(process_tree, children(agent)) if pid in tree) for name, pid in sleeps.items()}

@@ -20,6 +20,7 @@
  *
  * The command stays in the caller's session and process group, as with `env` or `flock`, so the terminal, pipelines, ^C
  * and ^Z work as usual. Signals from the terminal reach the command directly, so the caller must not forward them.
+ * With `note_group`, it leads a process group instead, as under cron, so that its `kill 0` doesn't reach the caller.
  *
  * *Background work* means the processes that outlive the command and are still in that session. A daemon has left the
  * session with setsid. While the job waits for background work, its daemons keep running, because the work may need
@@ -76,6 +77,7 @@ struct job_options {
     const int *output_fds;               /* two descriptors above 2, for stdout and stderr; NULL: the caller's */
     int input_fd;                        /* if above 2, the command's stdin; otherwise it gets the caller's */
     int held_fd;                         /* if above 2, a descriptor that the guards keep open until they exit */
+    bool (*note_group)(int held_fd);     /* if set, runs in the command's process; true: that gets its own group */
     const int *kept_fds;                 /* the only inherited descriptors above 2 that another user's command gets */
     size_t kept_fd_count;
 };

@@ -74,6 +74,9 @@ void process_become(const struct guard_setup *setup, pid_t guard)
 {
     die_with(guard);
     cgroup_join(&setup->cgroup);
+    if (setup->options.note_group != NULL && setup->options.note_group(setup->options.held_fd)) {
+        (void)setpgid(0, 0);
+    }
     restore_signals(setup->options.heritage);
     for (int i = 0; setup->options.output_fds != NULL && i < 2; i++) {
         (void)dup2(setup->options.output_fds[i], STDOUT_FILENO + i);

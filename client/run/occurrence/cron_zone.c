@@ -32,6 +32,12 @@ static bool find_daemon(struct process *process)
     return false;
 }
 
+bool cron_zone_has_daemon(void)
+{
+    struct process daemon;
+    return find_daemon(&daemon);
+}
+
 /* Guesses whether the daemon is cronie. The name alone doesn't tell: cronie's daemon is "crond", as is BusyBox's, and
  * on SUSE it is "cron", as is Debian's. */
 static bool is_cronie(const struct process *daemon)
@@ -101,9 +107,8 @@ bool cron_zone_name(char name[ZONE_NAME_BYTES], const char **source, char *why, 
 bool cron_zone_mark_dst(struct timetable *timetable, const char *text, int64_t now_s,
                         char marked[TIMETABLE_MARKED_BYTES])
 {
-    struct process daemon;
     int64_t next_s;
     return timetable->every_s == 0 && timetable->cron.is_wildcard && !timetable->cron.follows_clock &&
-           timetable_next(timetable, now_s + TIMETABLE_EARLY_MS / 1000, &next_s) && find_daemon(&daemon) &&
+           timetable_next(timetable, now_s + TIMETABLE_EARLY_MS / 1000, &next_s) && cron_zone_has_daemon() &&
            timetable_mark_dst(timetable, text, now_s, next_s, marked);
 }

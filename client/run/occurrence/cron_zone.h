@@ -6,6 +6,9 @@
 #include "shared/time/timetable.h"
 #include "shared/time/zone.h"
 
+/* Returns whether a cron daemon is an ancestor of this process. */
+bool cron_zone_has_daemon(void);
+
 /* Finds the name of the default time zone for a cron expression: CRON_TZ, else TZ, else the system's zone. If a cron
  * daemon is an ancestor of this process, only the variables that this daemon schedules by are used. `*source` is set to
  * a description of where the name came from, for error messages. The name is not validated; `zone_make` does that. On

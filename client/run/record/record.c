@@ -91,6 +91,13 @@ bool record_append(struct record *record, json_t *note)
     return is_written;
 }
 
+bool record_note_group(int fd)
+{
+    char line[48];
+    int len = snprintf(line, sizeof line, "\n{\"command_group\":%d}\n", (int)getpid());
+    return fd < 0 || write(fd, line, (size_t)len) == len;
+}
+
 static const char *directory_of(const struct record *record, char path[PATH_MAX])
 {
     (void)snprintf(path, PATH_MAX, "%.*s", (int)(strrchr(record->path, '/') - record->path), record->path);
@@ -212,6 +219,7 @@ void record_unlock_directory(int directory)
 
 struct search {
     pid_t group;
+    pid_t command_group; /* 0: none */
     char token[48]; /* "BATON_TOKEN=…"; matched together with `schedule`, since other clusters use the same tokens */
     char schedule[BATON_NAME_MAX + 16];
     char cgroup[32]; /* the prefix of the name of the job's cgroup */
@@ -244,19 +252,24 @@ static void inspect_process(void *context, int pid)
     pid_t group = search->is_found ? 0 : tree_group_of(pid);
     if (group != 0) {
         search->is_found =
-            group == search->group || has_entry(pid, "cgroup", search->cgroup, true) ||
+            group == search->group || group == search->command_group ||
+            has_entry(pid, "cgroup", search->cgroup, true) ||
             (has_entry(pid, "environ", search->token, false) && has_entry(pid, "environ", search->schedule, false));
     }
 }
 
 /* Returns whether a process of the job is still alive, or /proc can't be read. A free flock doesn't rule that out:
  * descendants of the command outlive it if both guards were killed at once. */
-static bool has_survivor(pid_t group, const struct record_lock *lock)
+static bool has_survivor(const struct record_content *content)
 {
-    struct search search = {.group = group};
+    const struct record_lock *lock = &content->lock;
+    struct search search = {
+        .group = content->group,
+        .command_group = (pid_t)json_integer_value(json_object_get(content->notes, "command_group")),
+    };
     (void)snprintf(search.token, sizeof search.token, "BATON_TOKEN=%" PRIu64, lock->token);
     (void)snprintf(search.schedule, sizeof search.schedule, "BATON_SCHEDULE=%s", lock->schedule);
-    (void)snprintf(search.cgroup, sizeof search.cgroup, "/" CGROUP_NAME_PREFIX, (long)group);
+    (void)snprintf(search.cgroup, sizeof search.cgroup, "/" CGROUP_NAME_PREFIX, (long)content->group);
     return !tree_each_process(inspect_process, &search) || search.is_found;
 }
 
@@ -277,8 +290,7 @@ enum record_state record_inspect(const char *path, struct record_content *conten
     }
     bool has_ended = json_is_integer(json_object_get(content->notes, "succeeded_with")) ||
                      json_is_object(json_object_get(content->notes, "turn"));
-    return !has_ended && !content->has_rebooted && has_survivor(content->group, &content->lock) ? RECORD_ALIVE
-                                                                                                : RECORD_GONE;
+    return !has_ended && !content->has_rebooted && has_survivor(content) ? RECORD_ALIVE : RECORD_GONE;
 }
 
 /* ---- a lock without a record ---- */

@@ -11,6 +11,7 @@
  *     succeeded_with   the exit code of a success that still has to be reported
  *     turn             the handover message (run/handover.h) of a turn that has to be resumed after a reboot
  *
+ * The key `command_group` is the process group that the command leads. Its processes count like those of the first.
  * run/reboot.c stores further keys for its own use. A newer release may read the file after a reboot, so the meaning of
  * a key must never change. */
 #ifndef BATON_RUN_RECORD_RECORD_H
@@ -57,6 +58,10 @@ bool record_adopt(struct record *record, const char *directory, uint64_t token);
  * false with errno set. */
 bool record_append(struct record *record, json_t *note);
 bool record_sync(const struct record *record);
+
+/* Notes in the record `fd`, unless that is -1, that this process is about to lead the command's process group. Returns
+ * false if the note was not written. It may be called between fork and exec. */
+bool record_note_group(int fd);
 
 /* Returns whether another turn of the same holder has ordered a reboot since the host booted, and is still waiting for
  * it, according to that turn's record. A process that may order a reboot itself must hold `record_lock_directory` from
