@@ -253,6 +253,10 @@ become_command() {
     set +fu # bash may export its options
     eval "$restore_environment
         export BATON_TOKEN=$token"
+    # After `&`, sh ignores SIGINT and SIGQUIT, and a script could not even trap them. Only GNU's env can undo that.
+    if env --default-signal=INT true 2>/dev/null; then
+        exec env --default-signal=INT,QUIT setsid "$@"
+    fi
     exec setsid "$@"
 }
 
