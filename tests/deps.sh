@@ -23,7 +23,7 @@ packages() {
     releases) echo git ;; # tests/upgrade/build.sh and tests/compat take the last release from the history
     ordinary) echo strace faketime xz-utils "$(packages harness)" ;;
     e2e) # prometheus: promtool. Java: openapi/examples.
-        echo prometheus golang-go nginx haproxy exim4-daemon-light bsd-mailx apprise etcd-server etcd-client \
+        echo prometheus golang-go nginx haproxy exim4-daemon-light bsd-mailx apprise etcd-server etcd-client openssh-client \
             "$(packages ordinary)" "$(packages releases)" "$(packages node)"
         command -v javac >/dev/null || echo default-jdk-headless
         for_root mount e2fsprogs btrfs-progs xfsprogs iproute2 iptables cron
