@@ -305,8 +305,7 @@ static int inner_reason(const struct guard *guard, uint64_t now, uint64_t *wake)
     uint64_t end = UINT64_MAX;
     if (!is_working) {
         uint64_t idle_ns = MAX(ended_ns, atomic_load(&shared->worked_ns));
-        bool stops_no_work = inner_may_keep(guard) || (inner_may_spare(guard) && inner_awaits_work(guard));
-        end = later(idle_ns, stops_no_work ? JOB_KEEP_MS : JOB_LINGER_MS);
+        end = later(idle_ns, inner_may_keep(guard) ? JOB_KEEP_MS : JOB_LINGER_MS);
     } else if (options->max_runtime_ms > 0) {
         end = later(atomic_load(&shared->started_ns), options->max_runtime_ms);
     } else if (ended_ns != 0) {

@@ -41,7 +41,7 @@ enum {
     JOB_REAP_MS = 500,
     /* How long processes that outlive the command get to exit by themselves, before they are stopped. */
     JOB_LINGER_MS = 1000,
-    /* The delay between the end of the command, or of its background work, and the decision to leave processes running. A
+    /* With `keeps_children`, the delay between the command's exit and the decision to leave its processes running. A
      * signal to the process group, such as ^C, may end the command before the caller has seen that signal. The delay
      * gives the caller time to call `job_keep_nothing`. */
     JOB_KEEP_MS = 100,

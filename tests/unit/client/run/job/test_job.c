@@ -255,9 +255,12 @@ static void a_daemon_is_spared_and_the_rest_is_stopped(void **state)
                                           .spares_after = {[0] = true, [3] = true},
                                           .wait_ms = FOREVER_MS,
                                           .kill_after_ms = 100}};
+        uint64_t began_ms = scene_now_ms();
         scene_start(&scene, script);
         pid_t daemon = (pid_t)scene_read_number(&scene);
         struct job_result result = scene_finish(&scene);
+        /* A short look would miss background work that keeps forking and exiting. */
+        assert_true(scene_now_ms() - began_ms >= JOB_LINGER_MS);
         assert_false(result.is_unfinished);
         assert_int_equal(result.kept, cases[i].kept);
         assert_int_equal(result.left_behind, cases[i].left_behind);
