@@ -326,7 +326,7 @@ watch_command() {
     done
 }
 
-# Waits for what a successful command has left running, as after `dump &`.
+# Waits for what a successful command has left running, as after `dump &`, and then stops any `sleep`.
 watch_background() {
     limit_ms=$(($(now_ms) + BACKGROUND_MS))
     while has_work; do
@@ -335,6 +335,10 @@ watch_background() {
         [ -z "$signalled" ] || give_up $TERMINATED interrupted 'a signal arrived' "$what"
         [ "$(now_ms)" -lt "$limit_ms" ] || give_up $TOO_LONG max_runtime 'an hour has passed' "$what"
         keep_lock "$what"
+    done
+    # Not stop_all, which would also kill any work that the search has missed.
+    for leftover in $(processes '[0-9]*' | LC_ALL=C sed -n 's/^\([0-9]*\) (sleep) .*/\1/p'); do
+        kill -KILL "$leftover" 2>/dev/null
     done
 }
 
@@ -401,7 +405,6 @@ watch_command
 wait "$job"
 code=$?
 [ "$signalled" != forwarded ] || give_up $((code == 0 ? TERMINATED : code)) interrupted 'a signal arrived' 'the command'
-[ "$code" != 0 ] || watch_background
-stop_all
+if [ "$code" = 0 ]; then watch_background; else stop_all; fi
 release "$RELEASE_PATIENCE_MS" "exit_code=$code"
 exit "$code"

@@ -357,6 +357,11 @@ def test_guard_sh_stops_a_leftover_sleep_but_waits_for_a_shell_that_sleeps() -> 
     equal(run_under_guard_sh(["sh"], ["sh", "-c", "sleep 100 & (sleep 1; echo finished) &"], {}), "finished\n", "the output")
 
 
+def test_guard_sh_does_not_kill_work_that_keeps_forking_and_exiting() -> None:
+    relay = 'if [ $1 -gt 0 ]; then sh -c "$0" "$0" $(($1 - 1)) & else echo finished; fi'
+    equal(run_under_guard_sh(["sh"], ["sh", "-c", relay, relay, "1000"], {}), "finished\n", "the output")
+
+
 def at_once(*steps):
     """Each step (a method, its guards, and what else it takes) for all its guards, all beside one another."""
     calls = [(method, guard, more) for method, guards, *more in steps for guard in guards]
