@@ -321,7 +321,7 @@ class Sync(Case):
         for case, options, body in (
             ("time to stop", {"ttl": 3600}, lambda: self.outlast_the_loss(force=False)),
             ("turned off", {"interrupt": False}, self.outlast_the_loss),
-            ("event loop", {}, lambda: asyncio.run(in_a_loop())),
+            ("a coroutine that never awaits", {}, lambda: asyncio.run(in_a_loop())),
             ("a handler from inside the block", {}, with_a_handler),
             ("that handler, from before the block", {}, self.outlast_the_loss),
         ):
@@ -330,6 +330,60 @@ class Sync(Case):
                 body()
                 has_ended = True
             self.assertTrue(has_ended, case)
+
+    def make_the_interrupt_due(self) -> None:
+        """Revokes a lock with a long TTL, and skips the time that its code gets to stop by itself."""
+        lock = baton_client.current()
+        lock._needs_interrupt = lambda: lock._state.reason is not None
+        self.revoke()
+
+    def test_the_default_interrupt_spares_a_clean_up_until_the_lock_ends(self) -> None:
+        has_cleaned_up = False
+        with self.assertRaises(baton_client.LockLost), client.lock(self.name, ttl=3600):
+            with self.assertRaises(baton_client.LockLost):
+                self.make_the_interrupt_due()
+                time.sleep(60)
+            time.sleep(1.5)
+            baton_client.current()._state.deadline = baton_client._exchange.now() + 1
+            has_cleaned_up = True
+            time.sleep(60)
+            self.fail("not interrupted again")
+        self.assertTrue(has_cleaned_up)
+
+    def test_the_default_interrupt_cancels_the_tasks_of_the_jobs_loop(self) -> None:
+        async def main() -> None:
+            other = asyncio.ensure_future(asyncio.sleep(60))
+            with self.assertRaises(asyncio.CancelledError):
+                self.make_the_interrupt_due()
+                await asyncio.sleep(60)
+            await asyncio.sleep(1.5)
+            cancelled_at_clean_up.append(other.cancelled())
+            baton_client.current()._state.deadline = 0
+            await asyncio.sleep(60)
+            self.fail("not cancelled again")
+
+        cancelled_at_clean_up: list[bool] = []
+        self.assertRaises(baton_client.LockLost, client.lock(self.name, ttl=3600)(asyncio.run), main())
+        self.assertEqual(cancelled_at_clean_up, [True])
+
+    def test_the_default_interrupt_follows_a_loop_that_had_no_task_left(self) -> None:
+        async def main() -> None:
+            self.make_the_interrupt_due()
+            self.until(lambda: baton_client.current().lost)
+            time.sleep(0.3)
+
+        with self.assertRaises(baton_client.LockLost), client.lock(self.name, ttl=3600):
+            asyncio.run(main())
+            time.sleep(60)
+            self.fail("not interrupted")
+
+    def test_the_default_interrupt_spares_a_loop_that_was_running_before_the_lock(self) -> None:
+        async def main() -> None:
+            with self.assertRaises(baton_client.LockLost), client.lock(self.name):
+                self.outlast_the_loss()
+                await asyncio.sleep(0.3)
+
+        asyncio.run(main())
 
     def test_the_default_interrupt_spares_the_wait_for_returned_work(self) -> None:
         def submit():

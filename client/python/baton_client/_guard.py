@@ -127,7 +127,7 @@ class Guard:
             lost = self._finish(error)
         finally:
             self._in_use.release()
-        if lost and failure is None:
+        if lost and (failure is None or (self._interrupter is not None and self._interrupter.has_caused(error))):
             raise lost
 
     async def __aenter__(self) -> Lock:

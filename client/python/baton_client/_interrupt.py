@@ -1,4 +1,4 @@
-"""Raises LockLost in the main thread's code when its lock is lost.
+"""Raises LockLost in the main thread's code when its lock is lost, or cancels the tasks of an asyncio loop that this code runs.
 
 It takes a signal to end a blocking call. SIGURG is ignored by default, so a late one is harmless. All locks share one handler.
 """
@@ -21,6 +21,7 @@ from ._exchange import now
 from ._lock import CHECK_INTERVAL, Lock
 
 REPEAT_AFTER = 1.0  # `except Exception` swallows an interrupt
+REPEAT_FROM = 1.0  # seconds before the lock ends; an earlier repeat would cut off a clean-up
 
 
 def is_possible() -> bool:
@@ -99,12 +100,14 @@ _handler = _Handler()
 
 
 class Interrupter:
-    """With `interrupt=True` it raises once, without delay. By default it raises repeatedly, while the lock needs it."""
+    """With `interrupt=True` it raises once, without delay. By default it raises once when the lock needs it, and repeatedly as the lock ends."""
 
     def __init__(self, lock: Lock, is_explicit: bool) -> None:
         self._lock, self._is_explicit = lock, is_explicit
         self._due_at = math.inf
         self._is_open = True
+        self._has_interrupted = False
+        self._has_cancelled_tasks = False
         self._thread_id, self._greenlet = _green.unpatched("get_ident")(), _green.current_greenlet()
         _handler.add(self)
         register = lock.on_lost if is_explicit else lock._on_cancel  # work that ends before the default interrupt is complete
@@ -121,6 +124,10 @@ class Interrupter:
         self._is_open = False
         _handler.remove(self)
 
+    def has_caused(self, error: BaseException | None) -> bool:
+        """Whether `error` is the cancellation of the tasks, which the caller should see as LockLost."""
+        return self._has_cancelled_tasks and isinstance(error, sys.modules["asyncio"].CancelledError)
+
     def _send(self) -> None:
         if not self._is_explicit:
             _pause()  # the callbacks of on_lost start first, even if no time is left
@@ -131,7 +138,12 @@ class Interrupter:
             _pause()
 
     def _is_due(self) -> bool:
-        return self._is_open and now() >= self._due_at and (self._is_explicit or self._lock._needs_interrupt())
+        return now() >= self._due_at and self._is_needed()
+
+    def _is_needed(self) -> bool:
+        if not self._is_open or (self._has_interrupted and self._lock.remaining > REPEAT_FROM):
+            return False
+        return self._is_explicit or self._lock._needs_interrupt()
 
     def _schedule_next(self) -> None:
         self._due_at = math.inf if self._is_explicit else now() + REPEAT_AFTER
@@ -142,14 +154,26 @@ class Interrupter:
             return
         if not self._is_explicit and is_in_event_loop():  # the exception would hit any task, or the loop itself
             self._schedule_next()
+            with contextlib.suppress(KeyError, RuntimeError):  # the loop is not asyncio's
+                sys.modules["asyncio"].get_running_loop().call_soon_threadsafe(self._cancel_tasks)
         elif self._greenlet is not None and self._greenlet is not _green.current_greenlet():
             _green.call_in_loop(self._throw)
         elif _may_raise_in(frame, self._is_explicit):
             self._schedule_next()
+            self._has_interrupted = True
             self._lock.check()
+
+    def _cancel_tasks(self) -> None:
+        """Runs in the loop, which may be much later than the signal."""
+        tasks = sys.modules["asyncio"].all_tasks()
+        if tasks and self._is_needed() and self._lock.lost:
+            self._has_interrupted = self._has_cancelled_tasks = True
+            for task in tasks:
+                task.cancel()
 
     def _throw(self) -> None:
         """Raises in the function's greenlet while it waits. The signal handler would raise in whichever greenlet is running."""
         if self._is_due() and _may_raise_in(self._greenlet.gr_frame, self._is_explicit) and self._lock.lost:
             self._schedule_next()
+            self._has_interrupted = True
             self._greenlet.throw(self._lock._error())
