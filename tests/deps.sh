@@ -105,5 +105,8 @@ case " $* " in
 *" e2e "* | *" compat "*) "$here/e2e/libcurl.sh" ;;
 esac
 case " $* " in
+*" languages "*) "$here/node/newer.sh" ;;
+esac
+case " $* " in
 *" client-only "*) "$here/e2e/libcurl.sh" oldest ;;
 esac

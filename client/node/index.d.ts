@@ -14,7 +14,7 @@ export interface ClientOptions {
     token?: string;
     /** A file with the API token, read for each request. Default: `BATON_TOKEN_FILE`. */
     tokenFile?: string;
-    /** A PEM file that replaces the default CAs. Default: `BATON_CA_FILE`. */
+    /** A PEM file that replaces the program's default CAs. Default: `BATON_CA_FILE`. */
     caFile?: string;
     /** Time limit of one request, over all endpoints and retries. Default: `BATON_TIMEOUT`, or 10 s. */
     timeoutMs?: number;
@@ -104,6 +104,8 @@ export class Baton {
     /**
      * Runs `fn` if this process gets the lock, renews the lock meanwhile, and reports the outcome.
      * It awaits the promises and child processes in the result of `fn`, and refuses generators, running pipes and nested thenables.
+     * If `fn` changes `process.exitCode` to a failure, the run fails but the call resolves. The code is ignored if another job
+     * ran meanwhile, or if the process got SIGTERM, SIGINT or an uncaught error.
      * Rejects with the error of `fn`, the reason of `options.signal`, or a `BatonError`.
      */
     withLock<T>(name: string, options: LockOptions, fn: (lock: Lock) => T): Promise<Result<Awaited<T>>>;
@@ -138,7 +140,7 @@ export class InvalidError extends BatonError {}
 export class DeniedError extends BatonError {}
 /** The service gave no decision in time, or `endpointError` is set. The function did not run. */
 export class UnavailableError extends BatonError {}
-/** The lock was lost while the function ran. `code` is `lock_lost`, `revoked` or `deadline`. */
+/** The lock was lost while the function ran. `code` is `lock_lost`, `revoked` or `deadline`. With `deadline`, the message says why the last renewal failed. */
 export class LockLostError extends BatonError {}
 
 export type AdapterOptions = Omit<LockOptions, "occurrence">;

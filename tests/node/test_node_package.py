@@ -12,13 +12,14 @@ import suite
 from certificates import Issuer
 from client_setups import Balancer
 from contention import contend
-from fixtures import outcomes, runs, shared_node, url
+from fixtures import outcomes, runs, shared_node, url, without_margin
 from fleet import skewed_clock
 from harness import check, equal, unique
 from test_client_tls import https_node
 
 APPS = pathlib.Path(__file__).resolve().parent / "apps"
 PACKAGE = suite.REPOSITORY / "client/node"
+NEWER_NODE = suite.REPOSITORY / "build/tools/node/bin/node"
 LATE = -0.4
 
 
@@ -135,6 +136,33 @@ def test_exits_bundles_and_permissions():
     with_frameworks(project)
     output = shell(project, "timeout 200 node process.test.cjs", BATON_ENDPOINT=url(shared_node()), JOB_PREFIX=unique("job") + "-")
     check("fail 0" in output, output)
+
+
+OUTLASTS_ITS_TTL = """
+const baton = new (require(process.env.PACKAGE).Baton)();
+(async () => {
+    if (process.env.LATER_CA) {
+        await new baton.constructor({ endpoints: process.env.PLAIN }).withLock(process.env.JOB, () => {}); // starts the thread
+        require("node:tls").setDefaultCACertificates([require("node:fs").readFileSync(process.env.LATER_CA, "utf8")]);
+    }
+    await baton.withLock(process.env.JOB, { ttlMs: 4000 }, () => require("node:child_process").execSync("sleep 4.5"));
+})();
+"""
+
+
+@marks.takes(15)
+def test_renewals_trust_the_programs_default_cas():
+    if not NEWER_NODE.exists():
+        raise marks.Skip("needs tests/node/newer.sh")
+    issuer = Issuer("company CA")
+    secure, ca = https_node(issuer.issue("IP:127.0.0.1")).start().wait_ready(), str(issuer.certificate)
+    ways = {"--use-system-ca": {"SSL_CERT_FILE": ca}, "--use-openssl-ca": {"SSL_CERT_FILE": ca}, "": {"LATER_CA": ca, "PLAIN": url(shared_node())}}
+    for flag, env in ways.items():
+        name = without_margin(secure, "job")
+        shell(new_project(), f'"$NEWER" {flag} -e "$SCRIPT"', NEWER=str(NEWER_NODE), SCRIPT=OUTLASTS_ITS_TTL, PACKAGE=str(PACKAGE), JOB=name,
+              BATON_ENDPOINT=secure.url, **env)  # fmt: skip
+        equal(outcomes(secure, name), ["succeeded"], f"the runs with {flag or 'setDefaultCACertificates'}")
+    secure.kill()
 
 
 SKIPS_TEN_SECONDS = """

@@ -9,6 +9,7 @@ const { releaseAndWait } = require("./thread.js");
  * @typedef {object} Running
  * @property {import("./lease.js").Lease} lease
  * @property {(code: number) => import("./lease.js").Ending} endingAtExit
+ * @property {boolean} [hadCompany] whether another job ran at the same time
  * @property {string} [stopSignal] the signal that the process got while the job ran
  * @property {boolean} [sawCrash] whether an error went uncaught while the job ran
  */
@@ -94,6 +95,7 @@ function watchExit(run) {
         /** @type {NodeJS.EventEmitter} */ (process).prependListener("newListener", joinOutsideOfJobs); // before Node's own, which starts to listen
     }
     running.add(run);
+    running.forEach((each) => (each.hadCompany ||= running.size > 1));
     [...OBSERVERS.keys()].filter((event) => process.listenerCount(event) > 0).forEach((event) => joinListeners(event));
     return () => {
         running.delete(run);

@@ -26,6 +26,8 @@ function truncate(text) {
 class Lease {
     /** When the job must have stopped. The confirming renewal sets it. */
     deadline = 0;
+    /** Why the last renewal hasn't succeeded. Empty if it has. */
+    renewalFailure = "";
 
     /**
      * @param {import("./http.js").Connections} connections
@@ -88,7 +90,8 @@ class Lease {
     /** @param {"lock_lost" | "revoked" | "deadline"} code */
     lost(code) {
         const what = { lock_lost: "is lost", revoked: "was revoked", deadline: "could not be renewed in time" }[code];
-        return new LockLostError(`schedule ${this.id}: the lock ${what}`, code);
+        const why = code === "deadline" && this.renewalFailure ? `: ${this.renewalFailure}` : "";
+        return new LockLostError(`schedule ${this.id}: the lock ${what}${why}`, code);
     }
 
     /** Gives back a grant under which nothing ran. If that fails, it expires. */

@@ -29,9 +29,13 @@ async function renewOnce(lease, signal) {
  * @param {import("./lease.js").Lease} lease
  * @param {AbortSignal} signal
  * @param {(error: LockLostError) => void} onLost
- * @param {() => void} [onRenewed]
+ * @param {() => void} [onProgress] is called when a renewal starts, fails or succeeds
  */
-async function renewUntil(lease, signal, onLost, onRenewed) {
+async function renewUntil(lease, signal, onLost, onProgress) {
+    const note = (/** @type {string} */ failure) => {
+        lease.renewalFailure = failure;
+        onProgress?.();
+    };
     let renewAt = nextRenewal(lease);
     for (let failures = 0; !signal.aborted;) {
         await sleep(Math.min(renewAt - now(), POLL_MS), signal);
@@ -40,13 +44,17 @@ async function renewUntil(lease, signal, onLost, onRenewed) {
             continue;
         }
         try {
+            note(lease.renewalFailure || "no response"); // The job may be told to stop before this renewal gives up.
             await renewOnce(lease, signal);
-            onRenewed?.();
+            note("");
             renewAt = nextRenewal(lease);
             failures = 0;
         } catch (error) {
             if (error instanceof LockLostError) {
                 return onLost(error);
+            }
+            if (now() < lease.cancelAt) { // A renewal that this time has cut short would hide the real cause.
+                note(messageOf(error));
             }
             if (!signal.aborted) {
                 lease.connections.config.log("debug", `schedule ${lease.id}: the lock isn't renewed yet: ${messageOf(error)}`);

@@ -63,6 +63,24 @@ function endingByExit(lock, exitCode, { stopSignal, sawCrash }) {
     return { outcome: exitCode === 0 ? "succeeded" : "failed", exitCode };
 }
 
+/** What the process would exit with now. */
+function pendingExitCode() {
+    return Number(process.exitCode) & 0xff;
+}
+
+/**
+ * A function may report a failure by setting process.exitCode. All code shares that, so it counts only if nothing else explains the change.
+ * @param {Ending} ending
+ * @param {number} codeAtStart
+ * @param {import("./exit.js").Running} run
+ * @returns {Ending}
+ */
+function withExitCode(ending, codeAtStart, { hadCompany, stopSignal, sawCrash }) {
+    const exitCode = pendingExitCode();
+    const hasFailed = exitCode !== 0 && exitCode !== codeAtStart && !hadCompany && !stopSignal && !sawCrash;
+    return hasFailed && ending.outcome === "succeeded" ? { outcome: "failed", exitCode } : ending;
+}
+
 /**
  * @param {Settled} settled
  * @param {AbortSignal} signal
@@ -102,6 +120,7 @@ async function runUnder(lease, fn, { signal: callerSignal, reportOutput }) {
         endingAtExit: (code) => (signal.aborted ? endingOf({ value: code }, signal, reportOutput) : endingByExit(lock, code, run)),
     };
     const stopWatchingExit = watchExit(run);
+    const codeAtStart = pendingExitCode();
     try {
         const forward = () => keeper.cancel(callerSignal?.reason);
         callerSignal?.addEventListener("abort", forward);
@@ -109,7 +128,7 @@ async function runUnder(lease, fn, { signal: callerSignal, reportOutput }) {
         /** @type {Settled} */
         const settled = await enclosing.run(locks, async () => finished(await fn(lock))).then((value) => ({ value }), (error) => ({ error }));
         callerSignal?.removeEventListener("abort", forward);
-        const ending = endingOf(settled, keeper.stopWatching() ? signal : undefined, reportOutput);
+        const ending = withExitCode(endingOf(settled, keeper.stopWatching() ? signal : undefined, reportOutput), codeAtStart, run);
         const overran = now() >= lease.deadline;
         run.endingAtExit = () => ending;
         const revoked = await lease.report(ending, callerSignal);

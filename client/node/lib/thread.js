@@ -2,6 +2,7 @@
 
 // The one worker thread that renews all leases, so that a job may block the event loop. worker.js is its program.
 
+const tls = require("node:tls");
 const { MessageChannel, Worker, receiveMessageOnPort } = require("node:worker_threads");
 const { now, sharedClock } = require("./clock.js");
 const { packConfig } = require("./config.js");
@@ -34,6 +35,8 @@ let lastKey = 0;
 /** @type {import("node:worker_threads").MessagePort | undefined} leads to the thread while it runs */
 let port;
 let hasTried = false;
+/** @type {string[] | undefined} */
+let sentCas;
 
 /** @param {import("./worker.js").Order} order */
 function send(order) {
@@ -41,12 +44,15 @@ function send(order) {
 }
 
 /** @param {import("./worker.js").News} news */
-function onNews({ key, renewed, lost, log }) {
+function onNews({ key, renewed, failure, lost, log }) {
     const entry = entries.get(key);
     if (entry && renewed) {
         entry.lease.deadline = renewed.deadline;
+        entry.lease.renewalFailure = "";
         entry.lease.connections.config.preferred = renewed.preferred;
         renewed.addresses.forEach((known, host) => lastKnown.set(host, known));
+    } else if (entry && failure) {
+        entry.lease.renewalFailure = failure;
     } else if (entry && lost) {
         entry.onLost(entry.lease.lost(lost));
     } else if (entry && log) {
@@ -89,6 +95,16 @@ function startThread(log) {
 }
 
 /**
+ * The program's default CAs, if the thread needs them. The list can exceed a megabyte, and Node.js returns the same array until it changes.
+ * @param {import("./config.js").Config} config
+ */
+function unsentCas({ caFile, endpoints }) {
+    const areUsed = !caFile && endpoints.some(({ url }) => url.protocol === "https:");
+    const cas = areUsed ? /** @type {import("./worker.js").NewerTls} */ (tls).getCACertificates?.() : undefined;
+    return cas && cas !== sentCas ? (sentCas = cas) : undefined;
+}
+
+/**
  * Renews a lease and moves its deadline. Returns the function that ends this.
  * @param {Lease} lease
  * @param {Entry["onLost"]} onLost
@@ -105,7 +121,7 @@ function keepRenewed(lease, onLost) {
     const entry = { lease, onLost };
     entries.set(key, entry);
     if (port) {
-        send({ key, renew: { config: packConfig(config), grant: lease.grant, deadline: lease.deadline, addresses: lastKnown } });
+        send({ key, cas: unsentCas(config), renew: { config: packConfig(config), grant: lease.grant, deadline: lease.deadline, addresses: lastKnown } });
     } else {
         renewOnEventLoop(entry);
     }

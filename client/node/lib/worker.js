@@ -9,6 +9,7 @@ const { messageOf } = require("./errors.js");
 /**
  * @typedef {import("./lease.js").Lease} Lease
  * @typedef {typeof import("./resolver.js").lastKnown} Addresses
+ * @typedef {{getCACertificates?: () => string[], setDefaultCACertificates?: (cas: string[]) => void}} NewerTls what Node.js 22.19 has
  *
  * @typedef {object} Copy a lease as plain data
  * @property {ReturnType<typeof import("./config.js").packConfig>} config
@@ -18,12 +19,14 @@ const { messageOf } = require("./errors.js");
  *
  * @typedef {object} Order about the lease with this key. With neither `renew` nor `release`, it ends the renewals.
  * @property {number} key
+ * @property {string[]} [cas] the program's default CAs, which apply from now on
  * @property {Copy} [renew]
  * @property {{ending: import("./lease.js").Ending, done: Int32Array}} [release] `done` is set and notified afterwards
  *
  * @typedef {object} News about the lease with this key
  * @property {number} key
  * @property {{deadline: number, preferred: number, addresses: Addresses}} [renewed]
+ * @property {string} [failure] why the last renewal hasn't succeeded
  * @property {any} [lost] the code of the LockLostError
  * @property {["debug" | "warn" | "error", string]} [log]
  */
@@ -53,8 +56,10 @@ function startRenewing(key, { config: packed, grant, deadline, addresses }) {
     const lease = Object.assign(new Lease(new Connections(config), grant.schedule_id, { body: grant }), { deadline });
     const stopped = new AbortController();
     addresses.forEach((known, host) => lastKnown.set(host, known));
-    const onRenewed = () => tell({ renewed: { deadline: lease.deadline, preferred: config.preferred, addresses: lastKnown } });
-    void renewUntil(lease, stopped.signal, (error) => tell({ lost: error.code }), onRenewed);
+    const onProgress = () => tell(lease.renewalFailure
+        ? { failure: lease.renewalFailure }
+        : { renewed: { deadline: lease.deadline, preferred: config.preferred, addresses: lastKnown } });
+    void renewUntil(lease, stopped.signal, (error) => tell({ lost: error.code }), onProgress);
     return { lease, stopped };
 }
 
@@ -77,9 +82,23 @@ async function release(lease, { ending, done }) {
     Atomics.notify(done, 0);
 }
 
+/**
+ * Each thread has its own default CAs. If the lists agree, ours stay, because a list omits the CAs of --use-openssl-ca.
+ * @param {string[]} cas
+ */
+function trust(cas) {
+    const tls = /** @type {NewerTls} */ (require("node:tls"));
+    if (tls.getCACertificates?.().join() !== cas.join()) {
+        tls.setDefaultCACertificates?.(cas);
+    }
+}
+
 useClock(workerData.clock);
 port.on("message", (/** @type {Order} */ order) => {
     const entry = held.get(order.key);
+    if (order.cas) {
+        trust(order.cas);
+    }
     if (order.renew) {
         hold(order.key, order.renew);
     } else if (entry) {

@@ -168,6 +168,24 @@ describe("baton-lock", { concurrency: true }, () => {
         assert.deepEqual([...targets], ["http://baton.test:7420", "baton.test:443"]);
     });
 
+    it("says why the lock could not be renewed", async () => {
+        const faults = { "HTTP 502": (response) => response.writeHead(502, { "retry-after": 60 }).end(), "no response": () => {} };
+        for (const [cause, fault] of Object.entries(faults)) {
+            const name = await withPolicy(cause.replace(" ", "-"), { safety_margin_ms: 0 });
+            let isRunning = false;
+            const proxy = http.createServer((request, response) => (isRunning && request.url.endsWith("/renew")
+                ? fault(response)
+                : request.pipe(http.request(BATON_ENDPOINT + request.url, { method: request.method, agent: false }, (upstream) =>
+                    upstream.pipe(response.writeHead(upstream.statusCode)))))).listen(0, "127.0.0.1").unref();
+            await once(proxy, "listening");
+            const run = new Baton({ endpoints: `127.0.0.1:${proxy.address().port}`, logger }).withLock(name, { ttlMs: 4000 }, ({ signal }) => {
+                isRunning = true;
+                return once(signal, "abort");
+            });
+            await assert.rejects(run, { code: "deadline", message: new RegExp(`could not be renewed in time: .*${cause}`) });
+        }
+    });
+
     it("releases the lock when node-cron never completes an execution", async () => {
         const options = { distributed: true, runCoordinator: new RunCoordinator(baton, cron), logger, startTimeout: 60_000 };
         // One firing only: node-cron starts an execution that is granted after stop(), and its delay would keep this process alive.

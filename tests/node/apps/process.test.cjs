@@ -38,6 +38,31 @@ describe("a process", { concurrency: 3 }, () => {
         assert.deepEqual(await Promise.all(["inner", "outer", "other"].map(result)), ["succeeded 0", "succeeded 0", "failed interrupted"]);
     });
 
+    it("fails the job that changes process.exitCode to a failure, and leaves the code alone", async () => {
+        const { status } = await node("-e", `${HEADER} (async () => {
+            for (const [name, code] of [["zero", 0], ["set", 3], ["cleared", 0], ["text", "4"]]) {
+                await job(name, async () => (process.exitCode = code));
+            }
+            await job("later", () => {});
+        })();`);
+        const results = await Promise.all(["zero", "set", "cleared", "text", "later"].map(result));
+        assert.deepEqual([status, ...results], [4, "succeeded", "failed 3", "succeeded", "failed 4", "succeeded"]);
+    });
+
+    it("ignores process.exitCode for jobs that overlap", async () => {
+        const { status } = await node("-e", `${HEADER} job("first", () => job("second", () => (process.exitCode = 1)));`);
+        assert.deepEqual([status, await result("first"), await result("second")], [1, "succeeded", "succeeded"]);
+    });
+
+    it("ignores the process.exitCode of a signal handler or a crash handler", async () => {
+        const causes = { SIGTERM: "process.kill(process.pid)", uncaughtException: "setImmediate(() => null.x)", unhandledRejection: "Promise.reject(new Error())" };
+        for (const [event, cause] of Object.entries(causes)) {
+            const { status } = await node("-e", `${HEADER}
+                job("handled-${event}", () => new Promise((done) => { process.on("${event}", () => done(process.exitCode = 1)); ${cause}; }));`);
+            assert.deepEqual([status, await result(`handled-${event}`)], [1, "succeeded"]);
+        }
+    });
+
     it("reports the exit code of a node-cron task", async () => {
         const { status } = await node("-e", `${HEADER}
             const cron = require("node-cron");
