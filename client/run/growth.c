@@ -4,6 +4,7 @@
 #include <sys/param.h>
 
 #include "lib/lock.h"
+#include "run/occurrence/occurrence.h"
 
 enum {
     GROWTH_MOST_MS = 600000,
@@ -11,6 +12,17 @@ enum {
      * expire the lock, and another host whose clock is a little ahead. */
     CLEARANCE_MS = 15000,
 };
+
+/* Returns the earliest time of the job's next firing, or INT64_MAX if none is known. */
+static int64_t next_firing_ms(const struct growth *growth, int64_t now_ms)
+{
+    int64_t next_s;
+    if (growth->has_timetable) {
+        return timetable_next(&growth->timetable, now_ms / CLOCK_SECOND_MS, &next_s) ? next_s * CLOCK_SECOND_MS
+                                                                                     : INT64_MAX;
+    }
+    return growth->period_ms != 0 ? (now_ms / growth->period_ms + 1) * growth->period_ms : INT64_MAX;
+}
 
 static uint64_t wanted_ttl_ms(const void *context)
 {
@@ -20,12 +32,8 @@ static uint64_t wanted_ttl_ms(const void *context)
         return 0;
     }
     uint64_t ttl_ms = MIN(clock_boot_ms() - growth->began_ms, GROWTH_MOST_MS);
-    int64_t next_s;
-    if (growth->has_timetable && timetable_next(&growth->timetable, now_ms / CLOCK_SECOND_MS, &next_s)) {
-        int64_t room_ms = next_s * CLOCK_SECOND_MS - CLEARANCE_MS - now_ms;
-        return room_ms > 0 ? MIN(ttl_ms, (uint64_t)room_ms) : 0;
-    }
-    return ttl_ms;
+    int64_t room_ms = next_firing_ms(growth, now_ms) - CLEARANCE_MS - now_ms;
+    return room_ms > 0 ? MIN(ttl_ms, (uint64_t)room_ms) : 0;
 }
 
 void growth_begin(struct growth *growth, struct run *run)
@@ -36,8 +44,6 @@ void growth_begin(struct growth *growth, struct run *run)
     growth->began_ms = clock_boot_ms();
     growth->attempts_until_ms = run->grant.attempts_left > 0 ? run->firing.window_end_ms : 0;
     growth->has_timetable = naming_load_timetable(&run->naming.declaration, &growth->timetable, &growth->zone);
-    /* An occurrence without a timetable belongs to a job whose next firing may come at any time. */
-    if (growth->has_timetable || run_occurrence(run) == NULL) {
-        run->grant.lock->growth = (struct lock_growth){.wanted_ttl_ms = wanted_ttl_ms, .context = growth};
-    }
+    growth->period_ms = (int64_t)occurrence_period_ms(run->options.occurrence);
+    run->grant.lock->growth = (struct lock_growth){.wanted_ttl_ms = wanted_ttl_ms, .context = growth};
 }

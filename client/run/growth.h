@@ -12,6 +12,7 @@
 struct growth {
     uint64_t began_ms;         /* on CLOCK_BOOTTIME */
     int64_t attempts_until_ms; /* the wall-clock time until which a further attempt may start; 0: none may */
+    int64_t period_ms;         /* of an occurrence such as @hour; 0: none */
     bool has_timetable;
     struct timetable timetable;
     struct zone zone;

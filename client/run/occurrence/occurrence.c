@@ -44,6 +44,12 @@ const char *occurrence_expand(const char *wanted, char text[CLOCK_TEXT_BYTES])
     return text;
 }
 
+uint64_t occurrence_period_ms(const char *wanted)
+{
+    const struct period *period = period_find(wanted);
+    return period != NULL ? period->ms : 0;
+}
+
 uint64_t occurrence_own_run_age_ms(const json_t *problem, const char *holder)
 {
     const char *code = result_string(problem, "code");

@@ -15,6 +15,7 @@ enum { OCCURRENCE_WARNING_BYTES = 512 };
  * period in UTC to `text`, and returns `text`. Returns `wanted` itself if it is "@firing", NULL, or has no leading "@".
  * Returns NULL for an unknown keyword. */
 const char *occurrence_expand(const char *wanted, char text[CLOCK_TEXT_BYTES]);
+uint64_t occurrence_period_ms(const char *wanted); /* 0 unless `wanted` is "@minute", "@hour" or "@day" */
 
 /* `problem` is the body of a refused acquire. If the refusal is that the occurrence has already run, and `holder`
  * itself made that run, returns how long ago the run started. Otherwise returns 0. */

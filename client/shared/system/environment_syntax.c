@@ -64,11 +64,12 @@ static void read_escape(struct environment_reader *reader, bool is_quoted)
 }
 
 /* Whether the ` or $( at `opening` in the decoded value begins a command, as in `hostname` or db-$(date +%F), and not a
- * name in SQL, in Host(`shop`) or a part of a password. `text` is what follows it. */
+ * name in SQL, as in shop.`orders`, in Host(`shop`) or a part of a password. `text` is what follows it. */
 static bool begins_command(const struct environment_reader *reader, const char *opening, const char *text, char closing)
 {
     size_t len = strspn(text, "abcdefghijklmnopqrstuvwxyz/");
-    return (opening == reader->value || strchr("-_/", opening[-1]) != NULL) && len >= 2 &&
+    const char *separators = closing == '`' ? "-_/" : "-_/.";
+    return (opening == reader->value || strchr(separators, opening[-1]) != NULL) && len >= 2 &&
            (text[len] == ' ' || text[len] == closing);
 }
 

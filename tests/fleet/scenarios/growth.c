@@ -41,11 +41,9 @@ SCENARIO(a_lock_keeps_its_ttl_if_that_is_given_or_somebody_may_need_the_lock)
                      "- {schedule: long, " NIGHTLY ", estimate: 20m}\n");
     advance_to("03:00");
     baton_start("b", "run option " RUN_NIGHTLY " --ttl 1m -- work 1h");
-    baton_start("b", "run unknown --occurrence @hour --estimate 30s -- work 1h");
     advance_to("03:19");
     expect_int(ttl_of("given"), MINUTE_MS);
     expect_int(ttl_of("option"), MINUTE_MS);
-    expect_int(ttl_of("unknown"), MINUTE_MS);
     expect_int(ttl_of("twice"), MINUTE_MS);
     expect_int(ttl_of("long"), 20 * MINUTE_MS + 30 * SECOND_MS);
     advance_to("03:21");
@@ -77,4 +75,12 @@ SCENARIO(a_grown_lock_ends_before_the_next_firing)
     for (size_t i = 0; i < sizeof jobs / sizeof jobs[0]; i++) {
         expect_between(number_of(jobs[i], "remaining_ms"), 100 * SECOND_MS, 110 * SECOND_MS);
     }
+}
+
+SCENARIO(a_grown_lock_ends_before_the_next_period_of_its_occurrence)
+{
+    advance_to("03:40");
+    baton_start("a", "run job --occurrence @hour --estimate 30s -- work 1h");
+    advance_to("03:58");
+    expect_between(number_of("job", "remaining_ms"), 100 * SECOND_MS, 110 * SECOND_MS);
 }

@@ -124,6 +124,7 @@ static void test_a_fault_stops_a_job_that_does_not_override_its_variable(void **
         {"A=$(cat /key)", "A=line 1 has a $"},
         {"A=shop$(date +%F)", "A=line 1 has a $"},
         {"A=/backup/shop-$(date +%F).sql", "A=line 1 has a $"},
+        {"A=/backup/shop.$(date +%F).sql", "A=line 1 has a $"},
         {"A=\"$(hostname).log\"", "A=line 1 has a $"},
         {"A=$5/x$(1)/$(/bin/date +%F).sql", "A=line 1 has a $"},
         {"A=1\nexport A=$B", "A=line 2 has a $"},
