@@ -823,18 +823,24 @@ class Celery(Case):
     """`apply` runs a task and its retries in this process."""
 
     def setUp(self):
-        import celery
+        import celery.signals
 
         super().setUp()
         self.app = celery.Celery(broker="memory://")
+        self.sent = []
+        celery.signals.before_task_publish.connect(self.on_publish)
+        self.addCleanup(celery.signals.before_task_publish.disconnect, self.on_publish)
         self.guard = client.lock(self.name, cron=f"0 {(time.gmtime().tm_hour + 12) % 24} * * *", timezone="UTC")
         self.calls = []
 
-    def task(self, failures, guard=None, **options):
+    def on_publish(self, **message):
+        self.sent.append(message)
+
+    def task(self, failures, guard=None, error=ConnectionError, **options):
         def report():
             self.calls.append(baton_client.current().occurrence)
             if len(self.calls) <= failures:
-                raise ConnectionError
+                raise error
 
         return self.app.task(name=self.name, shared=False, **options)((guard or self.guard)(report))
 
@@ -861,52 +867,164 @@ class Celery(Case):
         task = self.task(2, client.lock(self.name, occurrence="batch-7"), autoretry_for=(ConnectionError,))
         self.assertEqual((task.apply().state, self.calls), ("SUCCESS", ["batch-7", "retry-1:batch-7", "retry-2:batch-7"]))
 
-    def redeliver(self, task, **request):
+    def deliver(self, task, /, **request):
+        """Returns the task's result or Celery's exception."""
         from celery.app.trace import build_tracer
 
         traced = build_tracer(task.name, task, eager=True, propagate=True, app=self.app)
-        return traced(self.name, (), {}, {"delivery_info": {"redelivered": True}, **request}).retval
+        result = traced(self.name, (), {}, {"id": "message", "delivery_info": {}, **request})
+        return result.info.retval if result.info else result.retval
 
-    def hold(self, **fields):
-        """Takes the lock as a worker that then dies."""
+    def redeliver(self, task, **request):
+        return self.deliver(task, **{"delivery_info": {"redelivered": True}, **request})
+
+    def come_back(self, task, **request):
+        """Delivers the newest message that was sent."""
+        return self.deliver(task, **{**self.sent[-1]["headers"], **request})
+
+    def assert_sent_again(self, result):
+        self.assertEqual(type(result).__name__, "Ignore")
+
+    def hold(self, retries=None, **fields):
+        """Takes the lock as a worker that lives until `die`. With `retries`, its task has acks_late."""
         api("PUT", f"/schedules/{self.name}", safety_margin_ms=0)
         request = self.guard._request
-        fields = {"timetable": request.timetable, "occurrence": request.occurrence, **fields}
-        return api("POST", f"/locks/{self.name}", holder="dead", ttl_ms=1000, **fields)
+        metadata = None if retries is None else {"celery_task_id": "message", "retries": retries, "replaced": 0}
+        fields = {"timetable": request.timetable, "occurrence": request.occurrence, "metadata": metadata, **fields}
+        grant = api("POST", f"/locks/{self.name}", holder="dead", ttl_ms=2000, **fields)
+        self.death = threading.Event()
+        self.addCleanup(self.death.set)
+
+        def renew(name, death):
+            with contextlib.suppress(OSError):  # the lock is released
+                while not death.wait(0.1):
+                    api("POST", f"/locks/{name}/renew", token=grant["token"], ttl_ms=2000)
+
+        threading.Thread(target=renew, args=(self.name, self.death)).start()
+        return grant
+
+    def die(self, grant):
+        self.death.set()
+        self.until(lambda: (grant["token"], "expired") in self.runs("token", "outcome"))
+
+    def release(self, grant, outcome):
+        api("DELETE", f"/locks/{self.name}?token={grant['token']}&outcome={outcome}")
 
     def test_a_redelivery_is_the_next_attempt_of_a_lost_run(self) -> None:
-        firing = self.hold()["occurrence"]
-        task = self.task(0)
-        self.assertEqual((self.redeliver(task), self.redeliver(task).code, self.calls), (None, "occurrence_done", [firing]))
+        grant, task = self.hold(), self.task(0)
+        self.assert_sent_again(self.redeliver(task))
+        self.die(grant)
+        self.assertEqual((self.come_back(task), self.come_back(task).code, self.calls), (None, "occurrence_done", [grant["occurrence"]]))
         self.assertEqual((self.runs("attempt", "outcome"), self.state()), ([(2, "succeeded"), (1, "expired")], "succeeded"))
         timetable = api("GET", f"/schedules/{self.name}/timetable")
         self.assertEqual((timetable["max_attempts"], timetable["conflicts"]), (1, []))
 
-    def test_two_redelivered_copies_repeat_a_lost_run_once(self) -> None:
+    def test_a_task_is_sent_again_as_it_came_but_never_expires(self) -> None:
         self.hold()
-        task = self.task(9, autoretry_for=(KeyError,))
+        began = time.time()
+        chain, route = [dict(self.app.signature("next"))], {"redelivered": True, "exchange": "", "routing_key": "slow", "priority": 7}
+        self.redeliver(self.task(0, expires=5), retries=2, timelimit=[9, 8], expires="2099-01-01T00:00:00Z", chain=chain, delivery_info=route)
+        (sent,) = self.sent
+        self.assertEqual([sent["headers"][name] for name in ("id", "retries", "timelimit", "expires")], ["message", 2, [9, 8], None])
+        self.assertEqual((sent["routing_key"], sent["properties"]["priority"], sent["body"][2]["chain"]), ("slow", 7, chain))
+        self.assertGreater(datetime.fromisoformat(sent["headers"]["eta"]).timestamp(), began + 2)
+
+    def test_a_task_is_not_sent_again_if_it_is_eager_or_the_broker_is_down(self) -> None:
+        self.hold(0)
+        task = self.task(0, acks_late=True)
+        self.assertEqual((task.apply(task_id="message").result.code, self.sent), ("lock_held", []))
+        with unittest.mock.patch.object(self.app, "send_task", side_effect=ConnectionError):
+            self.assertTrue(self.deliver(task).requeue)
+
+    def test_without_a_mark_only_the_same_message_or_a_lost_run_counts(self) -> None:
+        grant, task = self.hold(0), self.task(0, acks_late=True)
+        for other in ({"id": "other"}, {"retries": 1}, {"replaced_task_nesting": 1}):
+            self.assertEqual(self.deliver(task, **other).code, "lock_held")
+        self.assert_sent_again(self.deliver(task))
+        self.die(grant)
+        with unittest.mock.patch.object(task, "acks_late", False):
+            self.assertEqual(self.deliver(task).code, "attempts_exhausted")
+        self.assertEqual((self.deliver(task), self.state()), (None, "succeeded"))
+
+    def test_a_task_is_sent_again_for_each_worker_that_dies(self) -> None:
+        self.guard = client.lock(self.name, cron=self.guard._request.timetable["cron"], timezone="UTC", attempts=2)  # it would stand by
+        task = self.task(0, acks_late=True)
+        for deliver in (self.deliver, self.come_back):
+            grant = self.hold(0)
+            self.assert_sent_again(deliver(task))
+            self.die(grant)
+        self.assertEqual((self.come_back(task), len(self.calls)), (None, 1))
+
+    def test_a_task_does_not_wait_for_its_own_lock(self) -> None:
+        task = self.task(0, lambda body: self.guard(self.guard(body)), acks_late=True)
+        self.assertEqual((self.redeliver(task).code, self.sent), ("lock_held", []))
+
+    def test_a_redelivery_runs_after_another_firings_run(self) -> None:
+        grant, task = self.hold(timetable=None, occurrence="batch-6"), self.task(0, client.lock(self.name, occurrence="batch-7"))
+        self.assert_sent_again(self.redeliver(task))
+        self.release(grant, "succeeded")
+        self.assertEqual((self.come_back(task), self.calls), (None, ["batch-7"]))
+
+    def test_two_redelivered_copies_repeat_a_lost_run_once(self) -> None:
+        grant, task = self.hold(), self.task(9, autoretry_for=(KeyError,))
+        self.assert_sent_again(self.redeliver(task))
+        self.die(grant)
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            copies = [pool.submit(self.redeliver, task) for _ in "ab"]
+            copies = [pool.submit(self.come_back, task) for _ in "ab"]
         self.assertEqual((sorted(bool(copy.exception()) for copy in copies), len(self.calls)), ([False, True], 1))
 
     def test_a_redelivery_repeats_a_lost_run_without_a_timetable(self) -> None:
         for occurrence in (None, "batch-7"):
             self.setUp()
-            token = self.hold(timetable=None, occurrence=occurrence)["token"]
-            self.redeliver(self.task(0, client.lock(self.name, occurrence=occurrence)))
-            self.assertEqual(self.calls, [occurrence and f"retry-lost{token}:batch-7"])
+            grant, task = self.hold(timetable=None, occurrence=occurrence), self.task(0, client.lock(self.name, occurrence=occurrence))
+            self.assert_sent_again(self.redeliver(task))
+            self.die(grant)
+            self.come_back(task)
+            self.assertEqual(self.calls, [occurrence and f"retry-lost{grant['token']}:batch-7"])
+
+    def test_taking_back_an_attempt_keeps_another_hosts_times(self) -> None:
+        from baton_client._celery_redelivery import EarlierRuns
+
+        api("PUT", f"/schedules/{self.name}/timetable", cron="7 7 * * *", timezone="UTC", holder="other")
+        with contextlib.closing(baton_client._session.Session(self.guard._config)) as session:
+            EarlierRuns(session, self.guard._request, None).restore_timetable()
+        self.assertEqual(api("GET", f"/schedules/{self.name}/timetable")["cron"], "7 7 * * *")
 
     def test_a_redelivery_repeats_a_run_that_was_terminated(self) -> None:
         self.assertRaises(SystemExit, self.guard(sys.exit), signal.SIGTERM - 256)
         self.assertEqual((self.redeliver(self.task(0)), self.state()), (None, "succeeded"))
 
-    def test_a_redelivery_is_skipped_if_the_first_run_continues_or_failed(self) -> None:
-        api("PUT", f"/schedules/{self.name}", safety_margin_ms=0)
-        task = self.task(0)
-        with self.assertRaises(KeyError), client.lock(self.name, cron=self.guard._request.timetable["cron"], timezone="UTC", ttl=3):
-            self.assertEqual(self.redeliver(task).code, "lock_held")
-            raise KeyError
-        self.assertEqual((self.redeliver(task).code, self.calls), ("attempts_exhausted", []))
+    def test_a_redelivery_is_skipped_if_the_first_run_continues_or_ends(self) -> None:
+        for outcome, code in (("succeeded", "occurrence_done"), ("failed", "attempts_exhausted")):
+            self.setUp()
+            grant, task = self.hold(0, timetable=None, occurrence=None), self.task(0, client.lock(self.name), acks_late=True)
+            self.assert_sent_again(self.redeliver(task))
+            self.assertEqual(self.come_back(task, delivery_info={"redelivered": True}).code, "lock_held")
+            self.release(grant, outcome)
+            self.assertEqual((self.come_back(task).code, self.calls, len(self.sent)), (code, [], 1))
+
+    def test_a_replaced_task_has_succeeded(self) -> None:
+        @self.app.task(name=self.name, shared=False, bind=True)
+        @self.guard
+        def task(this):
+            return this.replace(this.s())
+
+        self.deliver(task)
+        self.assertEqual(self.state(), "succeeded")
+
+    def test_only_a_task_that_is_requeued_runs_again(self) -> None:
+        from celery.exceptions import Ignore, Reject
+
+        requeue = Reject(requeue=True)
+        for error, acks_late, occurrence, calls in (
+            (requeue, True, None, 2), (requeue, True, "batch-7", 2), (requeue, False, None, 1), (Reject(), True, None, 1), (Ignore(), True, None, 1),
+        ):  # fmt: skip
+            self.setUp()
+            guard = client.lock(self.name, occurrence=occurrence) if occurrence else self.guard
+            task = self.task(1, guard, error, acks_late=acks_late)
+            self.deliver(task)
+            self.redeliver(task)
+            self.assertEqual((len(self.calls), self.runs("outcome")[-1]), (calls, ("failed",)))
 
     def test_a_retry_that_raises_nothing_fails_the_attempt(self) -> None:
         @self.app.task(name=self.name, shared=False, bind=True)

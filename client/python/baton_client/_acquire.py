@@ -215,6 +215,7 @@ class Acquisition:
             "holder": self.config.holder,
             "ttl_ms": self.ttl_ms,
             "occurrence": self.request.occurrence,
+            "metadata": self.request.metadata,
             "provisional": True,
             "timetable": self.request.timetable,
             "standby": stands_by or None,

@@ -2,6 +2,9 @@
 
 A grant is noted in the headers of the task's message, which Celery copies to the retry. A message without that note is another host's
 copy of the firing, and gets none of the attempts that were added for retries.
+
+A redelivered message doesn't wait for a dead worker's lock, which would use up the task's time limit. It is sent again with a countdown,
+and with a note of the run that it waits for.
 """
 
 from __future__ import annotations
@@ -12,9 +15,9 @@ import inspect
 import sys
 from typing import Any
 
-from ._acquire import DEFAULT_TTL_MS, Acquisition
-from ._celery_redelivery import EarlierRuns, firing_of
-from ._errors import BatonError, Skip, Skipped
+from ._acquire import Acquisition
+from ._celery_redelivery import CeleryRequeue, EarlierRuns, firing_of, holders_of
+from ._errors import BatonError, Skip, Skipped, Unavailable
 from ._exchange import Json
 from ._lease import Lease
 from ._request import Request
@@ -24,6 +27,9 @@ HEADER = "baton_firings"
 MAX_NOTES = 16  # a task may take many locks in a loop
 MAX_DECLARED_RETRIES = 1000
 RETRY_WAIT = 60.0  # Task.retry sends its message while the failed attempt still holds the lock
+EXPIRY_DELAY = 2.0  # for the service to record that a lock has expired
+REPLACED = "Replaced by new task"  # the argument of the Ignore that Task.replace raises
+SENT_AGAIN = "baton has sent the task again"
 
 
 def current_delivery() -> Delivery | None:
@@ -100,20 +106,30 @@ class Delivery:
     """One execution of a task's message."""
 
     def __init__(self, task: Any) -> None:
-        self._message, self._expected_retries = task.request, _expected_retries(task)
-        self._is_redelivered = bool((task.request.delivery_info or {}).get("redelivered"))
+        self._task, self._message, self._expected_retries = task, task.request, _expected_retries(task)
+        self._is_marked = bool((task.request.delivery_info or {}).get("redelivered"))  # only RabbitMQ and Redis do that
+        self._grants: list[tuple[str, int]] = vars(task.request).setdefault("baton_grants", [])  # of all locks of this execution
         self._earlier_retry = self._message.get("baton_sent_retry")
         sys.modules["celery.signals"].after_task_publish.connect(_on_publish)  # a repeated call changes nothing
 
-    def sent_retry(self) -> BaseException | None:
-        """The failure of a run during which the task asked for a retry. After a success, baton would skip that retry."""
-        retry: BaseException | None = self._message.get("baton_sent_retry")
-        return None if retry is self._earlier_retry else retry
+    def outcome(self, failure: BaseException | None, is_interrupted: bool) -> tuple[BaseException | None, bool]:
+        """Corrects a run's failure, and whether it was interrupted, for the exceptions with which a task directs its worker."""
+        exceptions: Any = sys.modules["celery.exceptions"]
+        ignored_as = getattr(failure, "args", None) if isinstance(failure, exceptions.Ignore) else None
+        if ignored_as == (SENT_AGAIN,) or (isinstance(failure, exceptions.Reject) and failure.requeue and self._task.acks_late):
+            return CeleryRequeue(), True
+        if failure is not None and ignored_as != (REPLACED,):
+            return failure, is_interrupted
+        retry = self._message.get("baton_sent_retry")  # after a success, baton would skip that retry
+        return None if retry is self._earlier_retry else retry, False
 
     def acquire(self, session: Session, request: Request) -> Lease:
         """Like Acquisition.run."""
         key = f"{request.schedule} {request.occurrence}"
         request = copy.copy(request)
+        if self._task.acks_late and self._message.id:  # a retry and a replacement have the same id, but are other messages
+            nesting = self._message.get("replaced_task_nesting") or 0
+            request.metadata = {"celery_task_id": str(self._message.id)[:128], "retries": self._message.retries, "replaced": nesting}
         own_attempts = (request.timetable or {}).get("max_attempts", 1)
         adds_attempts = False
         if request.timetable and self._expected_retries >= own_attempts:
@@ -124,9 +140,16 @@ class Delivery:
         with contextlib.closing(session):
             if failed:
                 self._note(key, failed)  # for the next retry, if this one ends in an outage
+            awaited = self._notes().get(self._wait_key(request))
+            if request.metadata and (awaited or request.wait or request.standby):  # before the request can wait for this task's own lock
+                with contextlib.suppress(BatonError):
+                    self._send_again_if_held(session, request, failed or request.occurrence, trusts_mark=False)
+            lease = self._after_countdown(session, request, awaited) if awaited else None
+            if lease is None and failed:
                 lease = self._retry_once(session, request, failed)
-            else:
+            elif lease is None:
                 lease = self._first_try(session, request, own_attempts if adds_attempts else None)
+        self._grants.append((request.schedule, lease.token))
         if request.occurrence and lease.grant.get("occurrence"):
             self._note(key, lease.grant["occurrence"])
         return lease
@@ -135,25 +158,72 @@ class Delivery:
         try:
             return _acquire_within(session, request, own_attempts)
         except Skipped as skipped:
-            if not self._is_redelivered or skipped.skip.code not in ("lock_held", "attempts_exhausted"):
+            if not (self._is_marked or self._task.acks_late) or skipped.skip.code not in ("lock_held", "attempts_exhausted"):
                 raise
+            if skipped.skip.code == "lock_held":
+                self._send_again_if_held(session, request, request.occurrence, trusts_mark=True)
             earlier = EarlierRuns(session, request, request.occurrence)
-            runs = earlier.await_end()
+            runs = earlier.read()
             if runs and earlier.is_lost(runs[0]):
                 return _take_over(session, request, earlier, runs[0])
-            if runs:
+            raise
+
+    def _wait_key(self, request: Request) -> str:
+        """Names the note of a countdown. A retry inherits that note, and must not find it."""
+        return f"{(request.constraints or {}).get('job', request.schedule)} {request.occurrence} countdown {self._message.retries}"
+
+    def _send_again_if_held(self, session: Session, request: Request, occurrence: str | None, *, trusts_mark: bool) -> None:
+        """Ends the task if an earlier delivery may hold the lock. The message returns when a dead worker's lock has expired."""
+        if self._message.is_eager or self._message.called_directly:
+            return
+        holders = [holder for holder in holders_of(session, request) if (request.schedule, holder["token"]) not in self._grants]
+        own = [holder for holder in holders if request.metadata and holder.get("metadata") == request.metadata]
+        if not own and trusts_mark and self._is_marked and not self._grants:  # the mark alone is no reason to repeat guarded work
+            own = holders
+        key = self._wait_key(request)
+        if not own or self._notes().get(key, "").startswith(f"{request.schedule} {own[-1]['token']} "):  # it has been renewed, so it is alive
+            return
+        self._note(key, f"{request.schedule} {own[-1]['token']} {EarlierRuns(session, request, occurrence).firing}")
+        countdown, exceptions = (own[-1]["remaining_ms"] or 0) / 1000 + EXPIRY_DELAY, sys.modules["celery.exceptions"]
+        try:
+            self._task.signature_from_request(self._message, countdown=countdown, expires=None).apply_async()
+        except Exception as error:
+            if not self._task.acks_late:
                 raise
-        request.wait = max(request.wait, (request.ttl_ms or DEFAULT_TTL_MS) / 1000)  # this message never ran, and another firing has the lock
-        return _acquire_within(session, request, own_attempts)
+            log.warning("schedule %s: the task could not be sent again, so it goes back to its queue: %s", request.schedule, error)
+            raise exceptions.Reject(error, requeue=True) from error
+        log.info("schedule %s: %s has already started this task, which returns in %g s", request.schedule, own[-1]["holder"], countdown)
+        raise exceptions.Ignore(SENT_AGAIN)  # stores no result, and leaves a chain or chord to the new message
+
+    def _after_countdown(self, session: Session, request: Request, note: str) -> Lease | None:
+        """Skips the task unless the run that it has waited for was lost. Returns None if an ordinary request decides."""
+        schedule, token, firing = note.split(" ", 2)
+        if schedule != request.schedule:  # a broadcast queue gives the message to every host
+            raise _skip(request, "occurrence_done", f"the task was sent again only for {schedule}")
+        earlier = EarlierRuns(session, request, firing)
+        runs = earlier.read()
+        run = next((run for run in runs if run["token"] == int(token)), None)
+        if run is None:  # another firing had the lock
+            return None
+        if firing:  # another copy may have repeated the run. Without a firing, newer runs belong to other tasks
+            run = runs[0]
+        if not earlier.is_lost(run):
+            raise _skipped(request, run)
+        return _take_over(session, request, earlier, run) if firing else None
 
     def _retry_once(self, session: Session, request: Request, occurrence: str) -> Lease:
         """Like `_retry`, unless an earlier delivery of this retry has run."""
-        if self._is_redelivered:
-            earlier = EarlierRuns(session, request, occurrence)
-            runs = earlier.await_end()
+        if self._is_marked or self._task.acks_late:
+            earlier, runs = EarlierRuns(session, request, occurrence), []
+            try:
+                runs = earlier.read()
+            except Unavailable:
+                if self._is_marked:  # otherwise it is probably an ordinary retry, which waits longer for the service
+                    raise
             if runs and earlier.is_lost(runs[0]):
                 return _take_over(session, request, earlier, runs[0])
-            if sum(run["outcome"] != "expired" and not earlier.is_lost(run) for run in runs) > self._message.retries:
+            if self._is_marked and sum(run["outcome"] != "expired" and not earlier.is_lost(run) for run in runs) > self._message.retries:
+                self._send_again_if_held(session, request, occurrence, trusts_mark=runs[0]["outcome"] == "running")
                 raise _skipped(request, runs[0])
         return self._retry(session, request, occurrence)
 

@@ -101,10 +101,8 @@ class Guard:
         return lock
 
     def _finish(self, error: BaseException | None) -> LockLost | None:
-        failure = failure_of(error)
-        if failure is None and self._delivery:
-            failure = self._delivery.sent_retry()
-        return self._lock._finish(failure, is_interruption(error))
+        outcome = failure_of(error), is_interruption(error)
+        return self._lock._finish(*(self._delivery.outcome(*outcome) if self._delivery else outcome))
 
     def __enter__(self) -> Lock:
         if self._interrupt and not _interrupt.is_possible():

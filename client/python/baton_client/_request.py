@@ -196,6 +196,7 @@ class Request:
         self.ttl_ms = None if ttl is None else round(seconds("ttl", ttl) * 1000)
         if self.ttl_ms is not None and self.ttl_ms < 1000:
             raise InvalidArgument(f"ttl: expected at least 1 second, got {ttl!r}")
+        self.metadata: Json | None = None
         self.is_flexible = False  # if set, the service's objection to the TTL or the timetable is a warning, and the function runs
         default_wait = MAX_WAIT if constraints and not timetable else 0  # with a timetable, the firing's window limits the wait for a turn
         self.wait = default_wait if wait is None else seconds("wait", wait)
