@@ -51,7 +51,7 @@ static bool pattern_matches(const char *pattern, const struct breach *breach)
 
 int known_find(const struct known_list *list, const struct breach *breach)
 {
-    for (int i = 0; i < list->count; i++) {
+    for (int i = 0; i < list->count && !breach_is_harm(breach); i++) {
         if (pattern_matches(list->patterns[i], breach)) {
             return i;
         }

@@ -13,7 +13,7 @@ struct known_list {
 
 bool known_read(struct known_list *list, const char *path); /* on failure, prints why and returns false */
 
-/* Returns the index of the first pattern that matches the breach, or NONE. */
+/* Returns the index of the first pattern that matches the breach, or NONE. No pattern matches harm. */
 int known_find(const struct known_list *list, const struct breach *breach);
 
 #endif

@@ -19,6 +19,7 @@
 #include "known.h"
 
 enum {
+    EXIT_EXPLANATION = 2, /* of a seed's process; any other failure counts as harm */
     EXIT_USAGE = 64,
     WORKERS_MAX = 256,
     CPU_LIMIT_S = 1800,  /* per seed; ends a busy loop */
@@ -59,6 +60,8 @@ struct options {
 /* Shared with the processes of the seeds. */
 struct totals {
     _Atomic uint64_t simulated_ms;
+    _Atomic uint64_t harms;
+    _Atomic uint64_t explanations;
     _Atomic uint64_t runs;
     _Atomic uint64_t reboots;
     _Atomic uint64_t failed_reboots;
@@ -78,7 +81,8 @@ struct verdict {
     FILE *report;
     struct buffer signatures; /* "rule [circumstances]" of each breach reported so far, one per line */
     unsigned known;
-    unsigned unknown;
+    unsigned harms;
+    unsigned explanations;
 };
 
 /* Counts a breach. Only the first breach with the same rule and circumstances is printed, with its account. */
@@ -97,15 +101,16 @@ static void verdict_add(void *context, const struct breach *breach)
         verdict->known++;
         return;
     }
-    verdict->unknown++;
+    bool is_harm = breach_is_harm(breach);
+    *(is_harm ? &verdict->harms : &verdict->explanations) += 1;
     size_t len = (size_t)snprintf(signature, sizeof signature, "%s [%s]", breach->rule, breach->circumstances);
     if (verdict->signatures.len > 0 &&
         memmem(verdict->signatures.base, verdict->signatures.len, signature, len) != NULL) {
         return;
     }
     buffer_printf(&verdict->signatures, "%s\n", signature);
-    (void)fprintf(verdict->report, "BREACH seed %" PRIu64 " %s\n  %s: %s\n", fleet.options.seed, signature,
-                  journal_format_time(breach->at_ms, time), breach->text);
+    (void)fprintf(verdict->report, "BREACH seed %" PRIu64 " (%s) %s\n  %s: %s\n", fleet.options.seed,
+                  is_harm ? "harm" : "explanation", signature, journal_format_time(breach->at_ms, time), breach->text);
     if (options->lines > 0) {
         account_print(&fleet.journal, breach, options->lines, verdict->report);
     }
@@ -143,19 +148,20 @@ static void journal_print(const struct journal *journal)
     }
 }
 
-/* Simulates and judges one seed. The report is written in one piece, since other seeds print at the same time. */
-static bool seed_simulate(const struct options *options, struct totals *totals)
+/* Simulates and judges one seed, and returns the exit code of its process. The report is written in one piece, since
+ * other seeds print at the same time. */
+static int seed_simulate(const struct options *options, struct totals *totals)
 {
     const struct journal *journal = &fleet.journal;
     char *report = NULL;
     size_t len = 0;
     if (!journal_obtain(options)) {
-        return false;
+        return EXIT_FAILURE;
     }
     if (options->replays && options->fleet.is_verbose) {
         journal_print(journal);
     }
-    struct verdict verdict = {options, totals, open_memstream(&report, &len), .unknown = 0};
+    struct verdict verdict = {options, totals, open_memstream(&report, &len), .known = 0};
     CHECK(verdict.report != NULL);
     const struct judge_counts counts = judge_journal(journal, verdict_add, &verdict);
     totals->followed_advice += counts.followed_advice;
@@ -163,11 +169,14 @@ static bool seed_simulate(const struct options *options, struct totals *totals)
     totals->night_firings += counts.night_firings;
     (void)fprintf(verdict.report,
                   "seed %" PRIu64 ": %" PRId64 " h, %d machines, %d jobs, %zu runs, trace %016" PRIx64
-                  ": %u known breaches, %u others\n",
+                  ": %u harm, %u explanation, %u known\n",
                   options->fleet.seed, (journal->end_ms - journal->begin_ms) / HOUR_MS, journal->machine_count,
-                  journal->job_count, journal->run_count, fleet.world.trace, verdict.known, verdict.unknown);
+                  journal->job_count, journal->run_count, fleet.world.trace, verdict.harms, verdict.explanations,
+                  verdict.known);
     CHECK(fclose(verdict.report) == 0 && fflush(stdout) == 0 && write(STDOUT_FILENO, report, len) == (ssize_t)len);
     totals->simulated_ms += (uint64_t)(journal->end_ms - journal->begin_ms);
+    totals->harms += verdict.harms;
+    totals->explanations += verdict.explanations;
     totals->runs += journal->run_count;
     for (const struct run *run = journal->runs; run < journal->runs + journal->run_count; run++) {
         totals->reboots += run->rebooted_ms != NEVER;
@@ -176,7 +185,7 @@ static bool seed_simulate(const struct options *options, struct totals *totals)
     for (size_t kind = 0; kind < EVENT_KINDS_MAX; kind++) {
         totals->events[kind] += event_counts[kind];
     }
-    return verdict.unknown == 0;
+    return verdict.harms > 0 ? EXIT_FAILURE : verdict.explanations > 0 ? EXIT_EXPLANATION : EXIT_SUCCESS;
 }
 
 /* ---- all seeds ---- */
@@ -185,6 +194,17 @@ struct worker {
     pid_t pid; /* 0: idle */
     uint64_t seed;
     char directory[256];
+};
+
+/* The seeds that have failed in one way. */
+struct failures {
+    uint64_t count;
+    struct buffer seeds; /* a space before each */
+};
+
+struct batch {
+    struct failures harm;
+    struct failures explanation; /* and no harm */
 };
 
 static void worker_start(struct worker *worker, struct options *options, struct totals *totals)
@@ -199,7 +219,7 @@ static void worker_start(struct worker *worker, struct options *options, struct 
         CHECK(chdir(worker->directory) == 0 && clearenv() == 0 && setenv("TZ", "UTC", 1) == 0);
         (void)setrlimit(RLIMIT_CPU, &(struct rlimit){CPU_LIMIT_S, CPU_LIMIT_S});
         tzset();
-        _exit(seed_simulate(options, totals) ? 0 : 1);
+        _exit(seed_simulate(options, totals));
     }
     options->fleet.seed++;
 }
@@ -218,7 +238,7 @@ static void count_print(const char *option, int count)
 }
 
 /* Waits for any worker to exit. Returns false if its seed has failed. */
-static bool workers_wait(struct worker *workers, const struct fleet_options *given)
+static bool workers_wait(struct worker *workers, const struct fleet_options *given, struct batch *batch)
 {
     int status;
     pid_t pid = wait(&status);
@@ -230,6 +250,10 @@ static bool workers_wait(struct worker *workers, const struct fleet_options *giv
     worker->pid = 0;
     CHECK(nftw(worker->directory, path_remove, 8, FTW_DEPTH | FTW_PHYS) == 0);
     if (status != 0) {
+        bool is_explanation = WIFEXITED(status) && WEXITSTATUS(status) == EXIT_EXPLANATION;
+        struct failures *failures = is_explanation ? &batch->explanation : &batch->harm;
+        failures->count++;
+        buffer_printf(&failures->seeds, " %" PRIu64, worker->seed);
         printf("FAILED seed %" PRIu64 "%s%s; repeat it with: %s --from %" PRIu64 " --verbose", worker->seed,
                WIFSIGNALED(status) ? ": " : "", WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : "",
                program_invocation_name, worker->seed);
@@ -288,10 +312,20 @@ static bool totals_print(const struct totals *totals, const struct options *opti
     return is_covered;
 }
 
+static void failures_print(const char *kind, uint64_t breaches, const char *which, const struct failures *failures)
+{
+    printf("%s: %" PRIu64 " breaches; %" PRIu64 " seeds %s", kind, breaches, failures->count, which);
+    if (failures->count > 0) {
+        printf(":%.*s", SLICE_PRINT(buffer_slice(&failures->seeds)));
+    }
+    putchar('\n');
+}
+
 static int seeds_run(struct options *options)
 {
     static struct worker workers[WORKERS_MAX];
     struct totals *totals = mmap(NULL, sizeof *totals, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    static struct batch batch;
     uint64_t started = 0;
     uint64_t passed = 0;
     uint64_t failed = 0;
@@ -306,9 +340,11 @@ static int seeds_run(struct options *options)
         if (passed + failed == started) {
             break;
         }
-        *(workers_wait(workers, &options->fleet) ? &passed : &failed) += 1;
+        *(workers_wait(workers, &options->fleet, &batch) ? &passed : &failed) += 1;
     }
     failed += !totals_print(totals, options, started);
+    failures_print("harm", totals->harms, "with harm or a crash", &batch.harm);
+    failures_print("explanation", totals->explanations, "with nothing worse", &batch.explanation);
     printf("%" PRIu64 " passed, %" PRIu64 " failed\n", passed, failed);
     return failed == 0 ? 0 : 1;
 }

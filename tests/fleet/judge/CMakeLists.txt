@@ -4,7 +4,7 @@ add_library(fleet_judge STATIC
     causes.c chances.c messages.c parents.c
     once.c late_starts.c one_at_a_time.c reboots.c reboot_waits.c in_order.c stage_order.c nothing_lost.c
     green_means_done.c false_alarms.c reboot_alerts.c advice.c safe_advice.c named_hosts.c somebody_is_told.c news.c
-    verdict.c judge.c)
+    verdict.c harm.c judge.c)
 target_link_libraries(fleet_judge PUBLIC fleet_journal)
 
 baton_test(test_fleet_judge SOURCES test_judge.c test_builder.c LINK fleet_judge PkgConfig::CMOCKA)

@@ -183,6 +183,20 @@ static bool firing_is_in_night(const struct history *history, const struct firin
     return true;
 }
 
+/* Whether the advice is a trigger, although the firing has succeeded wherever it had to run. */
+static bool finding_repeats_success(const struct finding *finding, const struct firing *firing, int64_t at_ms)
+{
+    bool has_success = false;
+    for (const struct turn *turn = firing->turns; turn < firing->turns + MACHINES_MAX; turn++) {
+        if (turn->recorded_ms <= at_ms) {
+            has_success = true;
+        } else if (turn->is_owed || turn->granted_ms <= at_ms) {
+            return false;
+        }
+    }
+    return has_success && strstr(finding->next, "baton trigger") != NULL;
+}
+
 static void job_report_false_cause(const struct verdict *verdict, int index, const struct probe *probe)
 {
     const struct history *history = verdict->history;
@@ -199,6 +213,7 @@ static void job_report_false_cause(const struct verdict *verdict, int index, con
         breach_tag_spec(&breach, firing->spec);
         breach_tag_if(&breach, firing_is_in_night(history, firing), "maintenance-night");
         breach_tag_if(&breach, parents_have_newcomer(history, firing, probe->at_ms), "parent-has-newcomer");
+        breach_tag_if(&breach, finding_repeats_success(finding, firing, probe->at_ms), "repeats-success");
     }
     breach_tag_finding(&breach, finding);
     breach_tag_if(&breach, finding_blames_drained_host(history, finding, probe->at_ms), "blames-drained-host");

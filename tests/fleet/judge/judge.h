@@ -25,6 +25,10 @@ struct breach {
     char text[BREACH_TEXT_BYTES]; /* one or two sentences for a person */
 };
 
+/* Whether runs suffered, or a problem was hidden, or advice would cause either. Any other breach is *explanation*: what
+ * the operator reads is wrong or unhelpful. */
+bool breach_is_harm(const struct breach *breach);
+
 /* How often some rules had anything to check. The counts show whether the seeds exercise those rules. */
 struct judge_counts {
     unsigned followed_advice; /* times that the operator followed "Next:" */

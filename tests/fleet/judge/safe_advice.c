@@ -295,12 +295,14 @@ static bool finding_judge_pause(const struct verdict *verdict, const struct find
         return false;
     }
     bool names_actor = strstr(finding->cause, "paused by ") != NULL || strstr(finding->cause, "drained by ") != NULL;
-    if (names_actor && strstr(finding->next, "baton trigger") == NULL) {
+    bool advises_trigger = strstr(finding->next, "baton trigger") != NULL;
+    if (names_actor && !advises_trigger) {
         return false;
     }
     struct breach breach = {
         .rule = "5.pause-not-shown", .job = job, .machine = NONE, .from_ms = at_ms - GRACE_MS, .at_ms = at_ms};
     breach_tag_finding(&breach, finding);
+    breach_tag_if(&breach, advises_trigger, "advises-trigger");
     verdict_report(verdict, &breach, "%s is paused, but status advises \"%s\": %s", finding->name, finding->next,
                    finding->cause);
     return true;

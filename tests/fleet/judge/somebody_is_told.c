@@ -146,6 +146,7 @@ static void job_judge_word(const struct verdict *verdict, int index, const struc
         const struct run *success = job_find_success(job, since_ms - GRACE_MS);
         breach_tag_word(&breach, word->change);
         breach_tag_value(&breach, "shown", state);
+        breach_tag_if(&breach, !state_is_problem(state), "problem-is-over");
         breach_tag(&breach, success != NULL && success->recorded_success_ms <= probe->at_ms ? "success-since"
                                                                                             : "no-success-since");
         verdict_report(verdict, &breach, "%s has been %s for 15 minutes, but the last message says %s%s.",

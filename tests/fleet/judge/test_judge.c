@@ -1522,7 +1522,7 @@ static const struct test_case cases[] = {
     CASE(problem_exits_with_0, "5.wrong-exit-code", "failed"),
     CASE(failure_has_another_cause, "5.cause-not-named", "cause-holder_lost"),
     CASE(failure_has_another_cause, "5.false-cause", "cause-holder_lost"),
-    CASE(failure_outlasts_success, "5.false-cause", "cause-exit_code"),
+    CASE(failure_outlasts_success, "5.false-cause", "repeats-success"),
     CASE(lost_firing_is_taken_up, "5.false-cause", "cause-nobody_asked"),
     CASE(canary_waits_for_group, "5.false-cause", "cause-stage"),
     CASE(drained_host_is_down, "5.drained-host-is-problem", "host"),
@@ -1571,7 +1571,7 @@ static const struct test_case cases[] = {
     CASE(problem_is_told_late, "6.problem-not-told", "receiver-accepts"),
     CASE(pings_go_on, "6.problem-not-told", "receiver-refuses"),
     CASE(outage_is_not_told, "6.problem-not-told", "service"),
-    CASE(recovery_is_not_told, "6.last-message-wrong", "shown-ok"),
+    CASE(recovery_is_not_told, "6.last-message-wrong", "problem-is-over"),
     CASE(failure_follows_blip, "6.last-message-wrong", "told-meanwhile"),
     CASE(repaired_miss_is_repeated, "6.problem-repeated", "job"),
     CASE(job_breaks_again, "6.problem-repeated", "job"),
@@ -1616,10 +1616,28 @@ static void case_run(void **state)
     assert_int_equal(case_count_breaches(test, false), 0);
 }
 
+static bool is_harm(const char *rule, const char *circumstances)
+{
+    struct breach breach = {.rule = rule};
+    (void)snprintf(breach.circumstances, sizeof breach.circumstances, "%s", circumstances);
+    return breach_is_harm(&breach);
+}
+
+static void breaches_are_sorted(void **state)
+{
+    (void)state;
+    assert_true(is_harm("5.problem-not-shown", "lost"));
+    assert_true(is_harm("5.rule-of-tomorrow", ""));
+    assert_false(is_harm("5.false-cause", "single"));
+    assert_true(is_harm("5.false-cause", "single repeats-success"));
+    assert_false(is_harm("6.last-message-wrong", "shown-ok problem-is-over"));
+    assert_true(is_harm("6.last-message-wrong", "shown-failed"));
+}
+
 int main(void)
 {
     struct test_case copies[CASE_COUNT]; /* cmocka's state is not const */
-    struct CMUnitTest tests[CASE_COUNT];
+    struct CMUnitTest tests[CASE_COUNT + 1] = {[CASE_COUNT] = cmocka_unit_test(breaches_are_sorted)};
     for (size_t i = 0; i < CASE_COUNT; i++) {
         copies[i] = cases[i];
         tests[i] = (struct CMUnitTest){.name = cases[i].name, .test_func = case_run, .initial_state = &copies[i]};
