@@ -959,6 +959,13 @@ class Celery(Case):
         task = self.task(0, lambda body: self.guard(self.guard(body)), acks_late=True)
         self.assertEqual((self.redeliver(task).code, self.sent), ("lock_held", []))
 
+    def test_a_broadcast_that_is_sent_again_does_not_run_on_other_hosts(self) -> None:
+        guards = [baton_client.Client(holder=holder).lock(self.name, each_host=True, wait=0) for holder in "ab"]
+        with guards[0]._copy():
+            self.assert_sent_again(self.redeliver(self.task(0, guards[0])))
+        self.name += "-b"
+        self.assertEqual((self.come_back(self.task(0, guards[1])).code, self.calls), ("occurrence_done", []))
+
     def test_a_redelivery_runs_after_another_firings_run(self) -> None:
         grant, task = self.hold(timetable=None, occurrence="batch-6"), self.task(0, client.lock(self.name, occurrence="batch-7"))
         self.assert_sent_again(self.redeliver(task))
