@@ -3,6 +3,7 @@
 import pathlib
 import shutil
 
+import marks
 from call import Process
 from fixtures import shared_node, url
 from python_setup import PACKAGE, PYTHON, directory
@@ -25,6 +26,7 @@ def test_the_apscheduler_executor():
     run_cases("Scheduler")
 
 
+@marks.takes(20)
 def test_celery_retries_and_schedules():
     run_cases("Celery")
 
