@@ -68,6 +68,8 @@ static const struct field_row trigger_fields[] = {
     {"force", FIELD_FLAG, .at = AT(command.trigger.is_forced)},
     {"rerun_of", FIELD_INSTANT, .min = 1, .max = LIMIT_OCCURRENCE_BYTES, .at = AT(command.trigger.rerun_of_s)},
     {"remaining", FIELD_FLAG, .at = AT(command.trigger.is_for_remaining)},
+    {"seen_token", FIELD_NUMBER, .max = LIMIT_NUMBER_MAX, .at = AT(command.trigger.seen_token),
+     .given_at = AT(command.trigger.has_seen)},
 };
 
 static const struct field_row stop_fields[] = {

@@ -105,6 +105,11 @@ static void render_done(const struct api_request *request, const struct outcome 
         return;
     case COMMAND_TRIGGER:
         render_firing_fields(json, outcome->firing);
+        if (outcome->cover != COVER_NONE) {
+            static const char *const names[] = {
+                [COVER_SUCCEEDED] = "succeeded", [COVER_WAITING] = "waiting", [COVER_RUNNING] = "running"};
+            json_put_word(json, "not_needed", names[outcome->cover]);
+        }
         if (outcome->n_affected > 0) {
             json_put_number(json, "hosts", outcome->n_affected);
         }
@@ -167,7 +172,7 @@ void api_render_outcome(const struct api_request *request, const struct outcome 
     bool is_acquire = request->command.kind == COMMAND_ACQUIRE;
     bool is_trigger = request->command.kind == COMMAND_TRIGGER;
     bool is_begun = request->command.kind == COMMAND_REMOVE_MEMBER || request->command.kind == COMMAND_TRANSFER;
-    unsigned status = is_acquire || is_trigger ? 201 : is_begun ? 202 : 200;
+    unsigned status = is_acquire || (is_trigger && outcome->cover == COVER_NONE) ? 201 : is_begun ? 202 : 200;
     if (answer->is_text) {
         render_text_grant(outcome, status, answer);
     } else {

@@ -533,6 +533,7 @@ static const struct field trigger_fields[] = {
     {"rerun_of_s", .value = AT(trigger_command, rerun_of_s), .rule = &seconds_rule},
     {"is_forced", .value = AT(trigger_command, is_forced)},
     {"is_for_remaining", .value = AT(trigger_command, is_for_remaining)},
+    {"seen_token", .value = AT(trigger_command, seen_token), .flag = AT(trigger_command, has_seen)},
 };
 static const struct layout trigger_layout = {&wire__trigger__descriptor, sizeof(struct trigger_command),
                                              FIELDS(trigger_fields)};

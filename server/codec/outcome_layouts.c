@@ -365,6 +365,8 @@ static void head_from_wire(struct wire_reader *reader, const void *message, void
     outcome->field = field_name_from_wire(reader, wire_optional(wire->has_field, wire->field));
 }
 
+static const struct rule cover_rule = {.most = COVER_RUNNING};
+
 static const struct field outcome_fields[] = {
     {"code", .is_custom = true},
     {"field", .is_custom = true},
@@ -392,6 +394,7 @@ static const struct field outcome_fields[] = {
     {"firing", .value = AT(outcome, firing), .is_pointer = true, .layout = &firing_view_layout},
     {"fleet", .value = AT(outcome, fleet), .layout = &fleet_notes_layout},
     {"n_affected", .value = AT(outcome, n_affected)},
+    {"cover", .value = AT(outcome, cover), .rule = &cover_rule},
 };
 const struct layout outcome_layout = {&wire__outcome__descriptor, sizeof(struct outcome), FIELDS(outcome_fields),
                                       .to_wire = head_to_wire, .from_wire = head_from_wire};

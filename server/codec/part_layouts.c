@@ -272,6 +272,7 @@ static const struct field firing_fields[] = {
     {"is_in_doubt", .value = AT(firing_image, is_in_doubt)},
     {"is_paused_later", .value = AT(firing_image, is_paused_later)},
     {"ttl_refusal", .value = AT(firing_image, ttl_refusal), .rule = &ttl_refusal_rule},
+    {"joined_round", .value = AT(firing_image, joined_round)},
 };
 const struct layout firing_layout = {&wire__firing__descriptor, sizeof(struct firing_image),
                                      FIELDS(firing_fields),     .is_valid = firing_is_valid,

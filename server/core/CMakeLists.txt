@@ -36,6 +36,7 @@ baton_room(core
         ledger/declare.c
         ledger/declarers.c
         ledger/halt.c
+        ledger/joined.c
         ledger/last_request.c
         ledger/local_time.c
         ledger/participants.c

@@ -252,6 +252,9 @@ static void add_firing(struct buffer *bytes, const struct firing_image *record)
     if (record->skip_s != 0) {
         add_number(bytes, (uint64_t)record->skip_s);
     }
+    if (record->joined_round != 0) {
+        add_number(bytes, ~record->joined_round); /* inverted, so that it can't be taken for `skip_s` */
+    }
 }
 
 static void add_firings(struct buffer *bytes, const struct schedule_image *image)

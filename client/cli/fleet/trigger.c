@@ -18,6 +18,7 @@ struct trigger {
     const char *actor;
     const char *reason;
     const char *firing;
+    uint64_t seen; /* OPTION_ABSENT: a plain trigger */
     bool is_forced;
     bool is_for_remaining;
     bool waits;
@@ -214,7 +215,7 @@ static json_t *trigger_send(struct request *request, const struct trigger *trigg
     return NULL;
 }
 
-/* Sends the trigger, and returns the firing that it opened. Returns NULL after reporting why none was opened. */
+/* Sends the trigger, and returns the firing that it opened, or that makes it needless. Returns NULL after reporting why there is neither. */
 static json_t *firing_open(struct request *request, const struct trigger *trigger)
 {
     char key[RANDOM_KEY_BYTES]; /* the idempotency key, so that a repeated request opens no second firing */
@@ -232,6 +233,9 @@ static json_t *firing_open(struct request *request, const struct trigger *trigge
     }
     if (trigger->is_for_remaining) {
         (void)json_object_set_new(body, "remaining", json_true());
+    }
+    if (trigger->seen != OPTION_ABSENT) {
+        (void)json_object_set_new(body, "seen_token", json_integer((json_int_t)trigger->seen));
     }
     request->names_job = true;
     char *path = request_path("/schedules/", request->arguments.list[0], "/trigger");
@@ -253,6 +257,11 @@ static void trigger_run(struct request *request, const struct trigger *trigger)
     if (opened == NULL) {
         return;
     }
+    const char *cover = result_nonempty(result_string(opened, "not_needed"));
+    if (cover != NULL) {
+        command_complain("nothing was triggered, because %s %s %s", result_string(opened, "occurrence"),
+                         strcmp(cover, "succeeded") == 0 ? "has already" : "is already", cover);
+    }
     if (trigger->waits) {
         (void)json_object_del(opened, "state");
     }
@@ -261,8 +270,9 @@ static void trigger_run(struct request *request, const struct trigger *trigger)
         (void)output_flush(&request->output);
     }
     json_t *job = lookup_peek_job(request, request->arguments.list[0]);
-    bool has_obstacle = job != NULL && obstacles_warn(request, job, trigger);
-    if (field_flag(job, "agentless")) {
+    bool is_waiting = cover == NULL || strcmp(cover, "waiting") == 0;
+    bool has_obstacle = is_waiting && job != NULL && obstacles_warn(request, job, trigger);
+    if (is_waiting && field_flag(job, "agentless")) {
         start_advise(request, job, opened, trigger, has_obstacle);
     }
     if (trigger->waits) {
@@ -275,7 +285,7 @@ static void trigger_run(struct request *request, const struct trigger *trigger)
 int fleet_trigger(int argc, char **argv)
 {
     struct request request;
-    struct trigger trigger = {0};
+    struct trigger trigger = {.seen = OPTION_ABSENT};
     const struct option_entry options[] = {
         {"wait", 'w', NULL, "follow the run, print its error, and exit with the job's exit code",
          .flag = &trigger.waits},
@@ -286,6 +296,9 @@ int fleet_trigger(int argc, char **argv)
          .text = &trigger.firing},
         {"remaining", 0, NULL, "run only the hosts that have not succeeded in the newest round",
          .flag = &trigger.is_for_remaining},
+        {"seen", 0, "N",
+         "do nothing if the job is running, or has succeeded or been triggered since\nbaton status printed this number",
+         .number = &trigger.seen},
         {"force", 0, NULL, "run although the job is paused; halts, drains and slots still apply",
          .flag = &trigger.is_forced},
         {"reason", 'r', "TEXT", "reason to record", .text = &trigger.reason},

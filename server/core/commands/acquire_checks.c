@@ -10,6 +10,7 @@
 #include "core/commands/acquire.h"
 #include "core/commands/apply.h"
 #include "core/ledger/declare.h"
+#include "core/ledger/joined.h"
 #include "core/ledger/outdated.h"
 #include "core/ledger/participants.h"
 #include "core/model/feature_version.h"
@@ -327,6 +328,22 @@ static bool acquire_refuses_doubt(struct acquisition *acquisition)
     return refuse_if(acquisition->is_in_doubt, acquisition, OUTCOME_ATTEMPTS_EXHAUSTED);
 }
 
+/* Refuses a firing that shares its run with one that has succeeded or has a live grant. */
+static bool acquire_refuses_joined(struct acquisition *acquisition)
+{
+    struct schedule_draft *draft = acquisition->draft;
+    for (const struct firing_image *other = NULL; (other = joined_next(draft, &acquisition->key, other)) != NULL;) {
+        if (other->state == FIRING_SUCCEEDED) {
+            acquisition->run = draft_find_run(draft, other->token);
+            return refuse(acquisition, OUTCOME_OCCURRENCE_DONE);
+        }
+        if (other->state == FIRING_RUNNING || other->is_claimed) {
+            return refuse(acquisition, OUTCOME_LOCK_HELD);
+        }
+    }
+    return false;
+}
+
 static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct occurrence_key asked)
 {
     struct schedule_draft *draft = acquisition->draft;
@@ -341,6 +358,9 @@ static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct o
     }
     if (history->is_running) {
         return refuse(acquisition, OUTCOME_LOCK_HELD);
+    }
+    if (acquire_refuses_joined(acquisition)) {
+        return true;
     }
     if (key->is_instant && !history->has_instant_record &&
         schedule_is_below_floor(&draft->image, key->instant, numbers)) {

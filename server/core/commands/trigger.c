@@ -3,8 +3,10 @@
  *
  * In a rolling job, all participants that have a timetable get the trigger under the same number. If one of them can't
  * take it, none gets it. A trigger can also be only for the *remaining* hosts (is_remaining). It then continues the
- * newest round that was for all hosts. */
+ * newest round that was for all hosts. So does a trigger with `seen_token` if some hosts don't need it (cover_of),
+ * because the others must still wait for those of them that have an earlier stage. */
 #include "core/commands/apply.h"
+#include "core/ledger/joined.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/skips.h"
 #include "core/ledger/view.h"
@@ -77,7 +79,8 @@ static void check_target(const struct lock_table *table, bool no_growth, const s
 
 struct targets {
     struct job_walk walk;
-    struct firing_image round; /* the round that a trigger for the remaining hosts continues; else zero */
+    struct firing_image round;          /* the round that a trigger for the remaining hosts continues; else zero */
+    const struct trigger_command *seen; /* leaves out the schedules that don't need this trigger; NULL: none */
 };
 
 static bool is_newer(const struct firing_image *a, const struct firing_image *b)
@@ -113,13 +116,46 @@ static bool is_remaining(struct lock_table *table, const struct firing_image *ro
     return true;
 }
 
+/* Whether the record makes the trigger needless. For a rerun, only its firing and other reruns of that firing count.
+ * For any other trigger, no rerun counts, because a rerun does the work of an earlier day. */
+static enum trigger_cover cover_of(const struct firing_image *record, const struct trigger_command *command)
+{
+    bool is_original = record->trigger == 0 && record->planned_s == command->rerun_of_s;
+    if (record->rerun_of_s != command->rerun_of_s && !is_original) {
+        return COVER_NONE;
+    }
+    switch (record->state) {
+    case FIRING_RUNNING:
+        return COVER_RUNNING;
+    case FIRING_OPEN:
+        return record->trigger > command->seen_token ? COVER_WAITING : COVER_NONE;
+    case FIRING_SUCCEEDED:
+        return record->token > command->seen_token ? COVER_SUCCEEDED : COVER_NONE;
+    default:
+        return COVER_NONE;
+    }
+}
+
+/* Returns the record that best shows why the schedule in the draft doesn't need the trigger, or NULL if it needs it. */
+static const struct firing_image *find_cover(struct schedule_draft *draft, const struct trigger_command *command)
+{
+    const struct firing_image *best = NULL;
+    for (size_t i = 0; command->has_seen && ledger_reach(draft, i); i++) {
+        if (cover_of(&draft->firings[i], command) > (best != NULL ? cover_of(best, command) : COVER_NONE)) {
+            best = &draft->firings[i];
+        }
+    }
+    return best;
+}
+
 /* Opens the next schedule that gets the trigger in the table's draft. Returns NULL if there is none left. */
 static struct table_handle *next_target(struct lock_table *table, struct targets *targets)
 {
     struct table_handle *handle = job_walk_next(table, &targets->walk);
     while (handle != NULL &&
            (!table->draft.image.has_timetable || job_runs_only_on_participants(table, table->draft.image.id) ||
-            (targets->round.planned_s != 0 && !is_remaining(table, &targets->round)))) {
+            (targets->round.planned_s != 0 && !is_remaining(table, &targets->round)) ||
+            (targets->seen != NULL && find_cover(&table->draft, targets->seen) != NULL))) {
         handle = job_walk_next(table, &targets->walk);
     }
     return handle;
@@ -153,8 +189,8 @@ static void show_firing(struct lock_table *table, const struct trigger_command *
 
 /* Checks all schedules before any of them gets the trigger. If one already has a trigger with this idempotency key, the
  * outcome is a repeat that shows the first such record. Otherwise the outcome is the first refusal, if any. The key is
- * looked for in all of the job's schedules, not only the remaining ones, since the original trigger has changed which
- * ones remain. */
+ * looked for in all of the job's schedules, not only those that would get the trigger now, since the original trigger
+ * has changed which ones would. */
 static void check_targets(struct lock_table *table, bool no_growth, const struct trigger_command *command, uint64_t key,
                           const struct targets *targets, struct outcome *outcome)
 {
@@ -162,10 +198,11 @@ static void check_targets(struct lock_table *table, bool no_growth, const struct
     uint32_t n_copies = 0;
     bool has_timetable = false;
     bool is_rolling = false;
+    bool is_selective = command->is_for_remaining || command->has_seen;
     for (struct targets all = {.walk = targets->walk}; next_target(table, &all) != NULL;) {
-        const struct firing_image *copy =
-            outcome->repeated && !command->is_for_remaining ? NULL : find_by_key(&table->draft, key);
-        bool is_target = targets->round.planned_s == 0 || is_remaining(table, &targets->round);
+        const struct firing_image *copy = outcome->repeated && !is_selective ? NULL : find_by_key(&table->draft, key);
+        bool is_target = (targets->round.planned_s == 0 || is_remaining(table, &targets->round)) &&
+                         find_cover(&table->draft, command) == NULL;
         has_timetable = true;
         is_rolling = !slice_equal(table->draft.image.id, command->schedule_id);
         n += is_target;
@@ -177,11 +214,27 @@ static void check_targets(struct lock_table *table, bool no_growth, const struct
             check_target(table, no_growth, command, n, outcome);
         }
     }
-    n = outcome->repeated && command->is_for_remaining ? n_copies : n;
+    n = outcome->repeated && is_selective ? n_copies : n;
     if (n == 0) {
         outcome->code = has_timetable ? OUTCOME_NONE_REMAINING : OUTCOME_NO_TIMETABLE;
     }
     outcome->n_affected = is_rolling && outcome->code == OUTCOME_DONE ? n : 0;
+}
+
+/* Returns the outcome for the case that no schedule needs the trigger. Its `cover` is unset if no record covers it. */
+static struct outcome find_job_cover(struct lock_table *table, const struct trigger_command *command)
+{
+    struct outcome found = {.repeated = true};
+    struct targets all = {.walk = job_walk_begin(command->schedule_id)};
+    while (command->has_seen && next_target(table, &all) != NULL) {
+        const struct firing_image *record = find_cover(&table->draft, command);
+        found.n_affected += record != NULL && !slice_equal(table->draft.image.id, command->schedule_id);
+        if (record != NULL && cover_of(record, command) > found.cover) {
+            found.cover = cover_of(record, command);
+            show_firing(table, command, record, &found);
+        }
+    }
+    return found;
 }
 
 /* True if the draft already remembers an occurrence with this trigger's name. That can happen because fencing tokens
@@ -222,19 +275,30 @@ void apply_trigger(struct lock_table *table, bool no_growth, const struct trigge
         targets.round = find_newest_round(table, targets);
     }
     check_targets(table, no_growth, command, key, &targets, outcome);
-    if (outcome->repeated || outcome->code != OUTCOME_DONE) {
+    if (outcome->repeated) {
+        return;
+    }
+    const struct outcome covered = find_job_cover(table, command);
+    if (outcome->code != OUTCOME_DONE) {
+        *outcome = outcome->code == OUTCOME_NONE_REMAINING && covered.cover != COVER_NONE ? covered : *outcome;
         return;
     }
     struct firing_image record = firing_new(table->numbers.wall_ms / 1000, 0);
+    record.continues_s = targets.round.planned_s;
+    if (covered.cover != COVER_NONE && record.continues_s == 0) {
+        int64_t round_s = find_newest_round(table, targets).planned_s;
+        record.continues_s = round_s != 0 ? round_s : record.planned_s;
+    }
+    targets.seen = command;
     record.trigger = choose_number(table, targets);
     record.trigger_key = key;
     record.rerun_of_s = command->rerun_of_s;
     record.is_forced = command->is_forced;
-    record.continues_s = targets.round.planned_s;
     for (struct table_handle *handle; (handle = next_target(table, &targets)) != NULL;) {
         record.is_solo = table->numbers.rules_version >= RULES_VERSION_ROUNDS &&
                          !slice_equal(schedule_job(&draft->image), command->schedule_id);
         record.window_end_ms = firing_trigger_window_end_ms(&draft->image.timetable.definition, table->numbers.wall_ms);
+        record.joined_round = command->has_seen && command->rerun_of_s == 0 ? joined_choose_round(&draft->image) : 0;
         (void)ledger_insert(draft, &record);
         draft->image.timetable.idle_since_s = 0;
         table_keep(table, handle, draft);

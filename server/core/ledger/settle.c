@@ -4,6 +4,7 @@
 #include "core/ledger/settle.h"
 
 #include "core/ledger/blocker_message.h"
+#include "core/ledger/joined.h"
 #include "core/ledger/last_request.h"
 #include "core/ledger/local_time.h"
 #include "core/ledger/lost_periods.h"
@@ -125,6 +126,17 @@ static void settle_started(struct lock_table *table, size_t position, const stru
     }
     record->is_claimed = false;
     move(table, position, state);
+}
+
+/* Lets the success of the occurrence `key` count for the firings that share its run, even if they are closed. */
+static void share_success(struct lock_table *table, const struct occurrence_key *key, const struct run_image *run)
+{
+    struct schedule_draft *draft = &table->draft;
+    for (const struct firing_image *other = NULL; (other = joined_next(draft, key, other)) != NULL;) {
+        if (other->state != FIRING_SUCCEEDED) {
+            settle_started(table, (size_t)(other - draft->firings), run, FIRING_SUCCEEDED);
+        }
+    }
 }
 
 static void settle_failure(struct lock_table *table, size_t position, const struct run_image *run)
@@ -281,6 +293,7 @@ void firing_settle(struct lock_table *table, size_t position)
     }
     if (history.success != NULL || runs.closing != NULL) {
         settle_started(table, position, runs.closing, FIRING_SUCCEEDED);
+        share_success(table, &key, runs.closing);
     } else if (history.newest == NULL || record->is_claimed) {
         return;
     } else if (runs.running != NULL) {

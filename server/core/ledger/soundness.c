@@ -228,6 +228,10 @@ static bool subject_is_sound(const struct firing_image *record, const struct tab
         (record->trigger == 0 || !is_instant(record->continues_s) || numbers->rules_version < RULES_VERSION_ROUNDS)) {
         return false;
     }
+    if (record->joined_round != 0 && (record->trigger == 0 || record->joined_round >= firing_round(record) ||
+                                      numbers->rules_version < RULES_VERSION_SEEN_TRIGGERS)) {
+        return false;
+    }
     if (firing_is_range(record)) {
         return record->state == FIRING_MISSED && record->count >= 1 && record->count <= FIRING_NEVER_S &&
                record->trigger == 0 && record->trigger_key == 0 && !is_marked && !record->is_claimed;

@@ -400,6 +400,10 @@ struct trigger_command {
     /* Triggers only the remaining participants of a rolling job: those that have not succeeded since the job's newest
      * round began, and are neither running nor still going to run. Since feature version 6. */
     bool is_for_remaining;
+    /* The highest fencing token or trigger number that the sender has seen of the job. A schedule then gets the trigger
+     * only if it still needs one (`enum trigger_cover`). Since feature version 12. */
+    bool has_seen;
+    uint64_t seen_token;
 };
 
 struct resume_command {

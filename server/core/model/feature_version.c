@@ -135,6 +135,9 @@ static uint32_t version_needed_by_put(const struct put_timetable_command *put)
 
 static uint32_t version_needed_by_trigger(const struct trigger_command *trigger)
 {
+    if (trigger->has_seen) {
+        return RULES_VERSION_SEEN_TRIGGERS;
+    }
     if (trigger->is_for_remaining) {
         return RULES_VERSION_ROUNDS;
     }

@@ -202,6 +202,9 @@
 #define RULES_VERSION_LENGTHENED_TTLS    12u
 /* A firing's record notes that a host was refused for its TTL, and the timetable stores that host's name. */
 #define RULES_VERSION_TTL_REFUSALS       12u
+/* A trigger may state what its sender has seen. It then opens only where it is still needed, and shares one run with a
+ * waiting firing (ledger/joined.h). */
+#define RULES_VERSION_SEEN_TRIGGERS      12u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -127,6 +127,10 @@ const char *run_report_field_out_of_range(const struct run_report *report, bool 
 
 enum ttl_refusal { TTL_REFUSAL_NONE, TTL_REFUSAL_TOO_SHORT, TTL_REFUSAL_TOO_LONG };
 
+/* What makes a trigger with `seen_token` needless: a success with a higher token, an open trigger with a higher number,
+ * or a running firing. If several apply, the last in this list is reported. */
+enum trigger_cover { COVER_NONE, COVER_SUCCEEDED, COVER_WAITING, COVER_RUNNING };
+
 /* One record, as it is stored. A range stands for `count` missed firings from first_s to planned_s. */
 struct firing_image {
     int64_t planned_s;
@@ -140,6 +144,9 @@ struct firing_image {
     /* For a trigger for the remaining hosts of a rolling job: the instant of the round that it continues; otherwise 0.
      * Since feature version 6. */
     int64_t continues_s;
+    /* For a trigger that shares one run with a waiting firing: that firing's firing_round (ledger/joined.h); otherwise
+     * 0. Since feature version 12. */
+    uint64_t joined_round;
     enum firing_state state;
     enum firing_reason reason; /* while the record is open or running: the reason to use if it is closed */
     uint32_t attempts;         /* does not include an unconfirmed grant */

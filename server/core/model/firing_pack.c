@@ -289,6 +289,7 @@ static void pack_record(struct packing *out, struct firing_image *record)
         put_number(out, record->is_forced);
         put_number(out, record->is_solo);
         put_signed(out, record->continues_s);
+        put_number(out, record->joined_round);
     }
     if ((flags & RECORD_HAS_RUN) != 0) {
         put_number(out, record->token);
@@ -346,6 +347,7 @@ static void unpack_record(struct packed *in, struct firing_image *record)
         record->is_forced = take_number(in) != 0;
         record->is_solo = take_number(in) != 0;
         record->continues_s = take_signed(in);
+        record->joined_round = take_number(in);
     }
     if ((flags & RECORD_HAS_RUN) != 0) {
         record->token = take_number(in);

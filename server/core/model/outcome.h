@@ -277,7 +277,7 @@ struct outcome {
     /* For DONE, the number of things that the command has affected:
      * - A stop: the firings that it has ended.
      * - A resume: the schedules whose halt or failure it has cleared.
-     * - A trigger of a rolling job: the schedules that got the trigger.
+     * - A trigger of a rolling job: the schedules that got the trigger, or with `cover` those that don't need it.
      * - A purge: the participants that it has removed. */
     uint32_t n_affected;
 
@@ -288,6 +288,7 @@ struct outcome {
     const struct timetable_view *timetable;
     bool is_timetable_gone;           /* DELETE_TIMETABLE removed the timetable; `timetable` shows its last state */
     const struct firing_view *firing; /* DONE of a trigger; else NULL */
+    enum trigger_cover cover;         /* if set, no trigger was opened because of `firing`, and `repeated` is set too */
 
     /* The remaining fields are set for TTL_TOO_SHORT and TTL_TOO_LONG. */
     uint64_t minimum_ms;
