@@ -2666,6 +2666,19 @@ paths:
             schema:
               $ref: '#/components/schemas/TriggerRequest'
       responses:
+        '200':
+          description: With `seen_token`, no trigger was needed. The body is the firing that is the reason, with `not_needed`.
+          headers:
+            Baton-Node:
+              $ref: '#/components/headers/Baton-Node'
+            Baton-Leader:
+              $ref: '#/components/headers/Baton-Leader'
+            Idempotency-Key:
+              $ref: '#/components/headers/Idempotency-Key'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Firing'
         '201':
           description: The new firing.
           headers:
@@ -10615,9 +10628,16 @@ components:
           type: string
           format: date-time
         hosts:
-          description: Only in the response to a trigger of a rolling job. The number of hosts on which it was opened.
+          description: Only in the response to a trigger of a rolling job. The number of hosts on which it was opened, or with `not_needed`,
+            that did not need it.
           type: integer
           format: int64
+        not_needed:
+          description: |-
+            Only in the response to a trigger with `seen_token` that opened nothing. What this firing is doing instead.
+
+            Known values: `running`, `waiting`, `succeeded`. A later release may add others.
+          type: string
     FiringEvent:
       description: A firing was missed or has failed. A gap is one event with a `count`.
       title: FiringEvent
@@ -10881,9 +10901,16 @@ components:
           type: string
           format: date-time
         hosts:
-          description: Only in the response to a trigger of a rolling job. The number of hosts on which it was opened.
+          description: Only in the response to a trigger of a rolling job. The number of hosts on which it was opened, or with `not_needed`,
+            that did not need it.
           type: integer
           format: int64
+        not_needed:
+          description: |-
+            Only in the response to a trigger with `seen_token` that opened nothing. What this firing is doing instead.
+
+            Known values: `running`, `waiting`, `succeeded`. A later release may add others.
+          type: string
     FleetlockClientParams:
       description: The machine.
       title: FleetlockClientParams
@@ -15569,6 +15596,14 @@ components:
           description: 'Opens the firing only on the hosts that have not succeeded since the newest round began, and whose firing is
             no longer open. Not together with `rerun_of`. Default: false.'
           type: boolean
+          nullable: true
+        seen_token:
+          description: |-
+            The highest fencing token of a success, or number of a trigger, that you have seen of the job; 0 if none. A host then gets no trigger if a firing is running there, has succeeded with a higher token, or is an open trigger with a higher number. With `rerun_of`, only that firing and its reruns count; without it, no rerun counts, and the trigger shares one run with the newest open firing: they never run at once, and the success of either is recorded for both. Needs feature version 12.
+
+            Range: 0 to 9007199254740991.
+          type: integer
+          format: int64
           nullable: true
     TriggeredEvent:
       description: An admin triggered an extra firing. The fields are those of an open record that has not run yet.

@@ -1342,6 +1342,22 @@ paths:
                 summary: With an explanation
                 value: {actor: alice, reason: the disk has been enlarged}
       responses:
+        "200":
+          description: With `seen_token`, no trigger was needed. The body is the firing that is the reason, with `not_needed`.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+            Idempotency-Key: {$ref: "#/components/headers/Idempotency-Key"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Firing"}
+              examples:
+                waiting:
+                  summary: Somebody else was first
+                  value:
+                    {planned_at: "2026-03-01T09:12:45.000Z", occurrence: trigger-8, state: open, reason: null, attempts: 0,
+                     holder: null, token: null, started_at: null, ended_at: null, exit_code: null, message: null, count: 1,
+                     pending_reason: nobody_asked, trigger: true, not_needed: waiting}
         "201":
           description: The new firing.
           headers:
@@ -5850,6 +5866,17 @@ components:
             Opens the firing only on the hosts that have not succeeded since the newest round began, and whose firing is no longer
             open. Not together with `rerun_of`. Default: false.
           type: [boolean, "null"]
+        seen_token:
+          description: >-
+            The highest fencing token of a success, or number of a trigger, that you have seen of the job; 0 if none. A host then
+            gets no trigger if a firing is running there, has succeeded with a higher token, or is an open trigger with a higher
+            number. With `rerun_of`, only that firing and its reruns count; without it, no rerun counts, and the trigger shares
+            one run with the newest open firing: they never run at once, and the success of either is recorded for both. Needs
+            feature version 12.
+          type: [integer, "null"]
+          format: int64
+          minimum: 0
+          maximum: 9007199254740991
     AckRequest:
       type: object
       additionalProperties: false
@@ -6903,9 +6930,15 @@ components:
           description: Only for a trigger that runs an earlier firing again. That firing's planned instant.
           $ref: "#/components/schemas/Instant"
         hosts:
-          description: Only in the response to a trigger of a rolling job. The number of hosts on which it was opened.
+          description: >-
+            Only in the response to a trigger of a rolling job. The number of hosts on which it was opened, or with `not_needed`,
+            that did not need it.
           type: integer
           minimum: 1
+        not_needed:
+          description: Only in the response to a trigger with `seen_token` that opened nothing. What this firing is doing instead.
+          type: string
+          enum: [running, waiting, succeeded]
     FiringList:
       description: A ledger.
       type: object
