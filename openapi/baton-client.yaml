@@ -9605,6 +9605,9 @@ components:
           description: 'In a grant: Only for a trigger that runs an earlier firing again. That firing''s planned instant.'
           type: string
           format: date-time
+        shares_run_with:
+          description: 'In a grant: Only for a trigger with `seen_token` that found a firing open. That firing''s occurrence.'
+          type: string
         type:
           description: 'In an error: `urn:baton:problem:`, followed by the code.'
           type: string
@@ -10627,6 +10630,9 @@ components:
           description: Only for a trigger that runs an earlier firing again. That firing's planned instant.
           type: string
           format: date-time
+        shares_run_with:
+          description: Only for a trigger with `seen_token` that found a firing open. That firing's occurrence.
+          type: string
         hosts:
           description: Only in the response to a trigger of a rolling job. The number of hosts on which it was opened, or with `not_needed`,
             that did not need it.
@@ -10757,6 +10763,9 @@ components:
           description: Only for a trigger that runs an earlier firing again. That firing's planned instant.
           type: string
           format: date-time
+        shares_run_with:
+          description: Only for a trigger with `seen_token` that found a firing open. That firing's occurrence.
+          type: string
         job:
           description: Only if the schedule belongs to a rolling job. That job's id.
           type: string
@@ -10900,6 +10909,9 @@ components:
           description: Only for a trigger that runs an earlier firing again. That firing's planned instant.
           type: string
           format: date-time
+        shares_run_with:
+          description: Only for a trigger with `seen_token` that found a firing open. That firing's occurrence.
+          type: string
         hosts:
           description: Only in the response to a trigger of a rolling job. The number of hosts on which it was opened, or with `not_needed`,
             that did not need it.
@@ -11225,6 +11237,9 @@ components:
           description: Only for a trigger that runs an earlier firing again. That firing's planned instant.
           type: string
           format: date-time
+        shares_run_with:
+          description: Only for a trigger with `seen_token` that found a firing open. That firing's occurrence.
+          type: string
     GrantEvent:
       description: A lock was granted or renewed.
       title: GrantEvent
@@ -12839,6 +12854,9 @@ components:
           description: Only for a trigger that runs an earlier firing again. That firing's planned instant.
           type: string
           format: date-time
+        shares_run_with:
+          description: Only for a trigger with `seen_token` that found a firing open. That firing's occurrence.
+          type: string
     Joining:
       description: The information that a node needs to join.
       title: Joining
@@ -13768,6 +13786,9 @@ components:
           description: Only for a trigger that runs an earlier firing again. That firing's planned instant.
           type: string
           format: date-time
+        shares_run_with:
+          description: Only for a trigger with `seen_token` that found a firing open. That firing's occurrence.
+          type: string
         host:
           description: Only for a rolling job. The host whose record it is.
           type: string
@@ -15700,6 +15721,9 @@ components:
           description: Only for a trigger that runs an earlier firing again. That firing's planned instant.
           type: string
           format: date-time
+        shares_run_with:
+          description: Only for a trigger with `seen_token` that found a firing open. That firing's occurrence.
+          type: string
         job:
           description: Only if the schedule belongs to a rolling job. That job's id.
           type: string

@@ -6043,6 +6043,7 @@ components:
           description: Only for a trigger. The time of the firing that it repeats (`rerun_of`), or else when it was triggered.
           $ref: "#/components/schemas/Instant"
         rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}
+        shares_run_with: {$ref: "#/components/schemas/Firing/properties/shares_run_with"}
     ListedLock:
       description: A grant as shown to other clients.
       type: object
@@ -6929,6 +6930,12 @@ components:
         rerun_of:
           description: Only for a trigger that runs an earlier firing again. That firing's planned instant.
           $ref: "#/components/schemas/Instant"
+        shares_run_with:
+          description: Only for a trigger with `seen_token` that found a firing open. That firing's occurrence.
+          type: string
+          minLength: 1
+          maxLength: 31
+          pattern: "^[!-~]+$"
         hosts:
           description: >-
             Only in the response to a trigger of a rolling job. The number of hosts on which it was opened, or with `not_needed`,
@@ -7392,6 +7399,7 @@ components:
         unplanned: {$ref: "#/components/schemas/Firing/properties/unplanned"}
         forced: {$ref: "#/components/schemas/Firing/properties/forced"}
         rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}
+        shares_run_with: {$ref: "#/components/schemas/Firing/properties/shares_run_with"}
         host:
           description: Only for a rolling job. The host whose record it is.
           $ref: "#/components/schemas/Holder"
@@ -7868,6 +7876,7 @@ components:
         trigger: {$ref: "#/components/schemas/Firing/properties/trigger"}
         forced: {$ref: "#/components/schemas/Firing/properties/forced"}
         rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}
+        shares_run_with: {$ref: "#/components/schemas/Firing/properties/shares_run_with"}
     CannotStart:
       description: A job that cannot start on a host.
       type: object
@@ -8326,6 +8335,7 @@ components:
         rebooted: {$ref: "#/components/schemas/Firing/properties/rebooted"}
         forced: {$ref: "#/components/schemas/Firing/properties/forced"}
         rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}
+        shares_run_with: {$ref: "#/components/schemas/Firing/properties/shares_run_with"}
         job: *event_job
     TriggeredEvent:
       description: An admin triggered an extra firing. The fields are those of an open record that has not run yet.
@@ -8366,6 +8376,7 @@ components:
           maxLength: 1024
         forced: {$ref: "#/components/schemas/Firing/properties/forced"}
         rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}
+        shares_run_with: {$ref: "#/components/schemas/Firing/properties/shares_run_with"}
         job: *event_job
     TimetableEvent:
       description: A timetable was set, changed or deleted.

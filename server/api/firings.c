@@ -56,6 +56,12 @@ void render_firing_fields(struct json_writer *json, const struct firing_view *fi
     if (record->rerun_of_s != 0) {
         json_put_instant(json, "rerun_of", record->rerun_of_s * 1000);
     }
+    if (record->joined_round != 0) {
+        uint64_t round = record->joined_round; /* see firing_round */
+        const struct firing_image joined = {.planned_s = round < FIRING_NEVER_S ? (int64_t)round : 0,
+                                            .trigger = round < FIRING_NEVER_S ? 0 : round - FIRING_NEVER_S};
+        json_put_text(json, "shares_run_with", firing_name(&joined, name));
+    }
     json_put_flag_if_set(json, "ahead", record->is_ahead);
     json_put_flag_if_set(json, "unplanned", record->is_unplanned);
 }

@@ -170,6 +170,9 @@ static void show_one_outcome(const struct outcome *outcome, struct contract_text
     if (outcome->n_affected > 0) {
         text_number(text, "affected", outcome->n_affected);
     }
+    text_flag(text, "not needed: succeeded", outcome->cover == COVER_SUCCEEDED);
+    text_flag(text, "not needed: waiting", outcome->cover == COVER_WAITING);
+    text_flag(text, "not needed: running", outcome->cover == COVER_RUNNING);
     text_flag(text, "awaits_locks", outcome->has_grant && outcome->grant.awaits_locks);
     core_show_notes(outcome, text);
     const struct fleet_notes *fleet = &outcome->fleet;

@@ -187,7 +187,9 @@ static struct command make_trigger(const struct contract_command *from)
                                         .idempotency_key = core_slice(from->key),
                                         .rerun_of_s = from->rerun_of_s,
                                         .is_forced = from->force,
-                                        .is_for_remaining = from->is_for_remaining}};
+                                        .is_for_remaining = from->is_for_remaining,
+                                        .has_seen = from->has_seen,
+                                        .seen_token = from->has_seen ? from->token : 0}};
 }
 
 struct command core_command(const struct contract_command *from, struct core_command_parts *parts)

@@ -21,28 +21,32 @@ const char *core_reason_name(enum firing_reason reason)
 struct contract_firing_answer core_firing(const struct firing_view *view)
 {
     const struct firing_image *record = &view->record;
-    struct contract_firing_answer answer = {.firing = {.planned_s = record->planned_s,
-                                                       .first_s = record->first_s,
-                                                       .count = record->count,
-                                                       .window_end_ms = record->window_end_ms,
-                                                       .local_s = record->local_s,
-                                                       .trigger = record->trigger,
-                                                       .rerun_of_s = record->rerun_of_s,
-                                                       .continues_s = record->continues_s,
-                                                       .is_forced = record->is_forced,
-                                                       .is_solo = record->is_solo,
-                                                       .state = firing_state_name(record->state),
-                                                       .reason = core_reason_name(record->reason),
-                                                       .attempts = record->attempts,
-                                                       .is_ahead = record->is_ahead,
-                                                       .is_unplanned = record->is_unplanned,
-                                                       .is_claimed = record->is_claimed,
-                                                       .is_unreported = record->is_unreported,
-                                                       .token = record->token,
-                                                       .started_wall_ms = record->started_wall_ms,
-                                                       .ended_wall_ms = record->ended_wall_ms,
-                                                       .has_exit_code = record->has_exit_code,
-                                                       .exit_code = record->exit_code}};
+    uint64_t joined = record->joined_round;
+    struct contract_firing_answer answer = {
+        .firing = {.planned_s = record->planned_s,
+                   .first_s = record->first_s,
+                   .count = record->count,
+                   .window_end_ms = record->window_end_ms,
+                   .local_s = record->local_s,
+                   .trigger = record->trigger,
+                   .rerun_of_s = record->rerun_of_s,
+                   .continues_s = record->continues_s,
+                   .joined_s = joined < FIRING_NEVER_S ? (int64_t)joined : 0,
+                   .joined_trigger = joined < FIRING_NEVER_S ? 0 : joined - FIRING_NEVER_S,
+                   .is_forced = record->is_forced,
+                   .is_solo = record->is_solo,
+                   .state = firing_state_name(record->state),
+                   .reason = core_reason_name(record->reason),
+                   .attempts = record->attempts,
+                   .is_ahead = record->is_ahead,
+                   .is_unplanned = record->is_unplanned,
+                   .is_claimed = record->is_claimed,
+                   .is_unreported = record->is_unreported,
+                   .token = record->token,
+                   .started_wall_ms = record->started_wall_ms,
+                   .ended_wall_ms = record->ended_wall_ms,
+                   .has_exit_code = record->has_exit_code,
+                   .exit_code = record->exit_code}};
     core_take_text(answer.firing.holder, record->holder);
     core_take_text(answer.message, view->is_result_unknown ? slice_of("result unknown") : view->message);
     return answer;

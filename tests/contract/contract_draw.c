@@ -700,4 +700,10 @@ void contract_draw_step(struct contract_draw *draw, const struct contract_model 
     } else {
         draw_command(draw, model, granted_by, step);
     }
+    if (step->command.kind == CONTRACT_TRIGGER && draw->rules >= 12 && percent(draw, 50)) {
+        struct contract_counts counts;
+        contract_model_count(model, &counts);
+        step->command.has_seen = true;
+        step->command.token = percent(draw, 50) ? counts.next_token - 1 : below(draw, counts.next_token);
+    }
 }

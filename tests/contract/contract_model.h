@@ -148,6 +148,7 @@ struct contract_command {
     struct contract_parent_facts parents;
     const char *decline; /* NULL: none. Its message is report.message */
     int64_t rerun_of_s;
+    bool has_seen;         /* the trigger states the newest token that its sender has seen, in `token` */
     bool is_for_remaining; /* the trigger is only for the hosts that remain of a round */
     bool has_stage;
     uint32_t stage;
@@ -267,8 +268,9 @@ struct contract_answer {
     bool is_newly_revoked[CONTRACT_SLOTS];              /* revoked by this command, not by an earlier one */
     bool is_newly_freed[CONTRACT_SLOTS];
     size_t n_revoked;
-    bool awaits_locks;   /* the reboot that a renewal announces must wait for the host's other locks */
-    uint64_t cool_ms;    /* time left, with cooling_down */
+    bool awaits_locks; /* the reboot that a renewal announces must wait for the host's other locks */
+    uint64_t cool_ms;  /* time left, with cooling_down */
+    enum contract_cover cover;
     uint32_t n_affected; /* the count that a command for a whole job reports, such as a stop */
     uint64_t minimum_ms;
     uint64_t maximum_ms;

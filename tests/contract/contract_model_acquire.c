@@ -173,6 +173,28 @@ static void show_run(const struct contract_schedule *schedule, const char *occur
     }
 }
 
+static const char *refuse_shared_run(struct contract_model *model, struct contract_schedule *schedule, const char *text,
+                                     struct contract_answer *answer)
+{
+    for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
+        bool has_succeeded = model_firing_is(at, "succeeded");
+        if (!(has_succeeded || at->is_claimed || model_firing_is(at, "running")) ||
+            !model_shares_run(schedule, text, at)) {
+            continue;
+        }
+        if (!has_succeeded) {
+            return refuse_held(model, schedule->id, answer);
+        }
+        const struct contract_run *run = model_run(schedule, at->token);
+        if (run != NULL) {
+            answer->has_run = true;
+            answer->run = *run;
+        }
+        return "occurrence_done";
+    }
+    return NULL;
+}
+
 /* Returns why the occurrence can't have another attempt now, or NULL if it can. */
 static const char *refuse_remembered(struct contract_model *model, struct contract_schedule *schedule, const char *text,
                                      struct contract_answer *answer)
@@ -181,6 +203,11 @@ static const char *refuse_remembered(struct contract_model *model, struct contra
         return NULL;
     }
     struct contract_occurrence *occurrence = model_occurrence(schedule, text);
+    bool is_decided = occurrence != NULL && (occurrence->has_succeeded || model_runs_now(schedule, occurrence));
+    const char *shared = is_decided ? NULL : refuse_shared_run(model, schedule, text, answer);
+    if (shared != NULL) {
+        return shared;
+    }
     if (occurrence == NULL && !model_is_below_floor(model, schedule, text)) {
         return NULL;
     }

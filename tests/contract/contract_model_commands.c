@@ -165,6 +165,28 @@ static void refute_success(struct contract_model *model, struct contract_schedul
     model->counts.refuted_successes++;
 }
 
+static void abandon_unconfirmed(struct contract_model *model, struct contract_schedule *schedule,
+                                struct contract_run *later)
+{
+    if (later != NULL && later->outcome == CONTRACT_RUNNING && later->is_unconfirmed) {
+        model_abandon(model, schedule, later);
+        model_free_slot(model, schedule, later);
+        (void)model_tell_run(model, CONTRACT_EVENT_RELEASED, later);
+        model->counts.superseded++;
+    }
+}
+
+/* Abandons the unconfirmed grant of a firing that shares the run of `occurrence`, which has succeeded. */
+static void abandon_joined(struct contract_model *model, struct contract_schedule *schedule, const char *occurrence)
+{
+    for (size_t i = 0; i < schedule->n_runs; i++) {
+        const struct contract_firing *firing = model_ledger_find(schedule, schedule->runs[i].body.occurrence);
+        if (firing != NULL && model_shares_run(schedule, occurrence, firing)) {
+            abandon_unconfirmed(model, schedule, &schedule->runs[i]);
+        }
+    }
+}
+
 /* Marks the occurrence as done by the run with `token`. If it has been granted again since, it stays open before
  * feature version 4. From version 4 on it is closed, and the later grant is abandoned unless it is confirmed. */
 static void close_occurrence(struct contract_model *model, struct contract_schedule *schedule,
@@ -175,13 +197,7 @@ static void close_occurrence(struct contract_model *model, struct contract_sched
     }
     model->counts.outdated_successes += occurrence->run_token != token;
     occurrence->has_succeeded = occurrence->has_succeeded || model->rules >= 4 || occurrence->run_token == token;
-    struct contract_run *later = model_run(schedule, occurrence->run_token);
-    if (later != NULL && later->outcome == CONTRACT_RUNNING && later->is_unconfirmed) {
-        model_abandon(model, schedule, later);
-        model_free_slot(model, schedule, later);
-        (void)model_tell_run(model, CONTRACT_EVENT_RELEASED, later);
-        model->counts.superseded++;
-    }
+    abandon_unconfirmed(model, schedule, model_run(schedule, occurrence->run_token));
 }
 
 static void record_late(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run,
@@ -265,6 +281,11 @@ static void report_unkept(struct contract_model *model, struct contract_schedule
             note_success(model, schedule, command->outcome);
             model_ledger_settle_occurrence(model, schedule, occurrence->text);
             model_ledger_tidy(model, schedule);
+            size_t live = model_live(schedule);
+            abandon_joined(model, schedule, occurrence->text);
+            if (model_live(schedule) < live) {
+                model_trim(model, schedule, 0);
+            }
             model->counts.unkept_successes++;
         }
     }
@@ -314,6 +335,9 @@ void model_release(struct contract_model *model, const struct contract_command *
             model_text(model_tell_run(model, CONTRACT_EVENT_RELEASED, run)->group, "");
             size_t live = model_live(schedule);
             conclude(model, schedule, run, outcome);
+            if (model_closes(outcome)) {
+                abandon_joined(model, schedule, run->body.occurrence);
+            }
             if (model_live(schedule) < live) {
                 model_trim(model, schedule, run->token);
             }

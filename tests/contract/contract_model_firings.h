@@ -100,6 +100,9 @@ struct contract_report {
     const char *failure;
 };
 
+/* Why a trigger is not needed, from the weakest reason to the strongest. */
+enum contract_cover { CONTRACT_COVER_NONE, CONTRACT_COVER_SUCCEEDED, CONTRACT_COVER_WAITING, CONTRACT_COVER_RUNNING };
+
 struct contract_firing {
     int64_t planned_s;
     int64_t first_s;
@@ -109,6 +112,8 @@ struct contract_firing {
     uint64_t trigger; /* the trigger's number; 0 for a planned firing */
     int64_t rerun_of_s;
     int64_t continues_s; /* the round whose remaining hosts a trigger is for; 0: none */
+    int64_t joined_s;    /* this or `joined_trigger` names the first of the firings whose run a trigger shares */
+    uint64_t joined_trigger;
     char key[CONTRACT_TEXT];
     const char *state;
     const char *reason;

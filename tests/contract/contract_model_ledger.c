@@ -399,6 +399,33 @@ static void settle_unattempted(struct contract_model *model, struct contract_sch
     model_ledger_enter(model, schedule, firing, is_missed ? "missed" : "open");
 }
 
+/* A late report replaces the presumed success, also in the firings that share the run. */
+static void withdraw_success(struct contract_schedule *schedule, const struct contract_firing *firing, const char *name)
+{
+    for (struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
+        if (at->is_unreported && at->token == firing->token && (at == firing || model_shares_run(schedule, name, at))) {
+            at->is_unreported = false;
+            at->state = "open";
+            at->reason = "holder_lost";
+            at->was_missed = false;
+        }
+    }
+}
+
+static void share_success(struct contract_model *model, struct contract_schedule *schedule, const char *name,
+                          const struct contract_run *success)
+{
+    for (struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
+        if (!model_firing_is(at, "succeeded") && model_shares_run(schedule, name, at)) {
+            at->attempts = at->attempts > 0 ? at->attempts : 1;
+            at->is_claimed = false;
+            at->reason = NULL;
+            attribute(at, success);
+            model_ledger_enter(model, schedule, at, "succeeded");
+        }
+    }
+}
+
 void model_ledger_settle(struct contract_model *model, struct contract_schedule *schedule,
                          struct contract_firing *firing)
 {
@@ -410,10 +437,7 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
     const struct contract_occurrence *occurrence = model_occurrence(schedule, name);
     const struct contract_run *presumed = firing->is_unreported ? model_run(schedule, firing->token) : NULL;
     if (presumed != NULL && presumed->late_outcome != CONTRACT_NOTHING && occurrence != NULL) {
-        firing->is_unreported = false; /* a late report replaces the presumed success */
-        firing->state = "open";
-        firing->reason = "holder_lost";
-        firing->was_missed = false;
+        withdraw_success(schedule, firing, name);
     }
     if (model_firing_is(firing, "succeeded")) {
         bool was_given_back =
@@ -436,6 +460,7 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
         firing->reason = NULL;
         attribute(firing, success);
         model_ledger_enter(model, schedule, firing, "succeeded");
+        share_success(model, schedule, name, success);
     } else if (is_claimed) {
         firing->is_claimed = true;
         firing->is_given_up = false;

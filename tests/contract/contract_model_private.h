@@ -348,6 +348,8 @@ void model_ledger_explain(struct contract_schedule *schedule, const struct contr
 void model_plan_trigger_now(const struct contract_model *model, const struct contract_schedule *schedule,
                             struct contract_firing *firing);
 /* Returns the record of the trigger that `occurrence` names, or NULL. `schedule` may be NULL. */
+/* Whether `other` is one of several firings that share the run of `occurrence`. */
+bool model_shares_run(struct contract_schedule *schedule, const char *occurrence, const struct contract_firing *other);
 const struct contract_firing *model_trigger_named(struct contract_schedule *schedule, const char *occurrence);
 void model_remove_timetable(struct contract_model *model, struct contract_schedule *schedule);
 void model_revoke_run(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run,

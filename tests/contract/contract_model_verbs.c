@@ -10,6 +10,88 @@ const struct contract_firing *model_trigger_named(struct contract_schedule *sche
     return schedule != NULL && strncmp(occurrence, "trigger-", 8) == 0 ? model_ledger_find(schedule, occurrence) : NULL;
 }
 
+/* Returns the first of the firings with which `firing` shares its run, or else `firing`, as a planned instant or a
+ * trigger's number. */
+static struct contract_firing first_joined(const struct contract_firing *firing)
+{
+    if (firing->joined_s != 0 || firing->joined_trigger != 0) {
+        return (struct contract_firing){.planned_s = firing->joined_s, .trigger = firing->joined_trigger};
+    }
+    return (struct contract_firing){.planned_s = firing->trigger == 0 ? firing->planned_s : 0,
+                                    .trigger = firing->trigger};
+}
+
+bool model_shares_run(struct contract_schedule *schedule, const char *occurrence, const struct contract_firing *other)
+{
+    const struct contract_firing *own = model_ledger_find(schedule, occurrence);
+    const struct contract_instant instant = contract_instant_read(occurrence);
+    if ((own == NULL && (!instant.is_valid || instant.ns != 0)) || other->first_s != other->planned_s) {
+        return false;
+    }
+    const struct contract_firing first =
+        first_joined(own != NULL ? own : &(struct contract_firing){.planned_s = instant.s});
+    const struct contract_firing of_other = first_joined(other);
+    bool is_shared = false;
+    for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
+        is_shared |= at->joined_s == first.planned_s && at->joined_trigger == first.trigger;
+    }
+    return is_shared && of_other.planned_s == first.planned_s && of_other.trigger == first.trigger;
+}
+
+static void join_waiting(const struct contract_schedule *schedule, struct contract_firing *trigger)
+{
+    for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
+        if (model_firing_is(at, "open") && at->rerun_of_s == 0 && !at->is_ahead && !at->is_unplanned) {
+            trigger->joined_s = first_joined(at).planned_s;
+            trigger->joined_trigger = first_joined(at).trigger;
+            return;
+        }
+    }
+}
+
+static enum contract_cover cover_of(const struct contract_firing *firing, const struct contract_command *command)
+{
+    int64_t instant_s = firing->trigger != 0 ? firing->rerun_of_s : firing->planned_s;
+    if (command->rerun_of_s != 0 ? instant_s != command->rerun_of_s : firing->rerun_of_s != 0) {
+        return CONTRACT_COVER_NONE;
+    }
+    if (model_firing_is(firing, "succeeded") && firing->token > command->token) {
+        return CONTRACT_COVER_SUCCEEDED;
+    }
+    if (model_firing_is(firing, "open") && firing->trigger > command->token) {
+        return CONTRACT_COVER_WAITING;
+    }
+    return model_firing_is(firing, "running") ? CONTRACT_COVER_RUNNING : CONTRACT_COVER_NONE;
+}
+
+struct covered {
+    enum contract_cover cover;
+    struct contract_firing_answer firing;
+    uint32_t n_affected;
+};
+
+/* Removes the schedules that don't need the trigger, and describes them in `covered`. */
+static void remove_covered(struct model_schedules *targets, const struct contract_command *command,
+                           struct covered *covered)
+{
+    size_t n = 0;
+    for (size_t i = 0; i < targets->n; i++) {
+        struct contract_schedule *schedule = targets->at[i];
+        bool is_covered = false;
+        for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
+            is_covered |= cover_of(at, command) != CONTRACT_COVER_NONE;
+            if (cover_of(at, command) > covered->cover) {
+                covered->cover = cover_of(at, command);
+                covered->firing = model_ledger_answer(schedule, at);
+            }
+        }
+        covered->n_affected += is_covered && !model_text_equal(schedule->id, command->name);
+        targets->at[n] = schedule;
+        n += !is_covered;
+    }
+    targets->n = n;
+}
+
 static struct model_schedules triggered_by(const struct contract_model *model, const char *id)
 {
     const struct model_schedules all = model_schedules_of(model, id);
@@ -158,6 +240,9 @@ static void open_triggers(struct contract_model *model, const struct model_sched
         firing.is_forced = command->force;
         firing.is_solo = model->rules >= 6 && !model_text_equal(model_job_of(model, schedule->id), command->name);
         firing.continues_s = continues_s;
+        if (command->has_seen && command->rerun_of_s == 0) {
+            join_waiting(schedule, &firing);
+        }
         model_text(firing.key, command->key);
         const struct contract_firing_answer added = model_ledger_answer(schedule, model_ledger_add(schedule, &firing));
         answer->has_firing = true;
@@ -181,9 +266,24 @@ void model_trigger(struct contract_model *model, const struct contract_command *
     }
     struct model_schedules targets = all;
     struct contract_firing round = {.planned_s = 0};
-    if (command->is_for_remaining) {
+    struct covered covered = {.cover = CONTRACT_COVER_NONE};
+    if (command->has_seen && !answer->repeated) {
+        remove_covered(&targets, command, &covered);
+    }
+    if (command->is_for_remaining || (command->has_seen && answer->repeated)) {
         round = newest_round(&all);
-        targets = remaining_of(model, &all, &round, answer->repeated ? command->key : NULL);
+        targets = remaining_of(model, &targets, &round, answer->repeated ? command->key : NULL);
+    }
+    if (covered.cover != CONTRACT_COVER_NONE && targets.n == 0) {
+        answer->repeated = answer->has_firing = true;
+        answer->cover = covered.cover;
+        answer->firing = covered.firing;
+        answer->n_affected = covered.n_affected;
+        return;
+    }
+    if (covered.cover != CONTRACT_COVER_NONE) {
+        round = newest_round(&all);
+        round.planned_s = round.planned_s != 0 ? round.planned_s : model->wall_ms / 1000;
     }
     const char *refusal = all.n == 0 ? "no_timetable" : targets.n == 0 ? "none_remaining" : NULL;
     for (size_t i = 0; i < targets.n && !answer->repeated && refusal == NULL; i++) {

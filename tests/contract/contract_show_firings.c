@@ -76,6 +76,8 @@ void show_firing(struct contract_text *text, const struct contract_firing_answer
         text_flag(text, "forced", firing->is_forced);
         text_flag(text, "solo", firing->is_solo);
         text_instant(text, "continues_s", firing->continues_s);
+        text_instant(text, "joined_s", firing->joined_s);
+        text_number(text, "joined_trigger", firing->joined_trigger);
     }
     text_instant(text, "window_end", firing->window_end_ms);
     text_piece(text, firing->state, piece_of(firing->reason == NULL ? "" : firing->reason));

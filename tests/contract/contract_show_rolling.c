@@ -54,6 +54,9 @@ void show_rolling_fields(struct contract_text *text, const struct contract_comma
     text_flag(text, "after a brief wait", command->wait_age == CONTRACT_WAIT_BRIEF);
     text_flag(text, "after a long wait", command->wait_age == CONTRACT_WAIT_LONG);
     text_flag(text, "for the remaining hosts", command->is_for_remaining);
+    if (command->has_seen) {
+        text_number(text, "seen", command->token);
+    }
     text_flag(text, "forced", command->kind == CONTRACT_TRIGGER && command->force);
     text_flag(text, "knows reruns", command->knows_reruns);
     text_flag(text, "may overlap", command->may_overlap);

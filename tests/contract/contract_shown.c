@@ -176,6 +176,9 @@ void contract_shown_answer(const struct contract_model *model, const struct cont
     if (answer->n_affected > 0) {
         text_number(text, "affected", answer->n_affected);
     }
+    text_flag(text, "not needed: succeeded", answer->cover == CONTRACT_COVER_SUCCEEDED);
+    text_flag(text, "not needed: waiting", answer->cover == CONTRACT_COVER_WAITING);
+    text_flag(text, "not needed: running", answer->cover == CONTRACT_COVER_RUNNING);
     text_flag(text, "awaits_locks", answer->awaits_locks);
     show_notes(text, &answer->notes);
     const struct contract_fleet_notes *fleet = &answer->fleet;

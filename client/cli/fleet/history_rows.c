@@ -79,9 +79,13 @@ static void firing_add(json_t *rows, json_t *row, const struct output *output)
 {
     static const struct show_field reason = {"", "reason", SHOW_CAUSE, false};
     static const struct show_field details[] = {
-        {"", "pending_reason", SHOW_CAUSE, false},      {"attempt ", "attempts", SHOW_PLURAL, false},
-        {"firings: ", "count", SHOW_PLURAL, false},     {"the first at ", "first_planned_at", SHOW_INSTANT, false},
-        {"rerun of ", "rerun_of", SHOW_INSTANT, false}, {"", "rebooted", SHOW_KEY, false},
+        {"", "pending_reason", SHOW_CAUSE, false},
+        {"attempt ", "attempts", SHOW_PLURAL, false},
+        {"firings: ", "count", SHOW_PLURAL, false},
+        {"the first at ", "first_planned_at", SHOW_INSTANT, false},
+        {"rerun of ", "rerun_of", SHOW_INSTANT, false},
+        {"", "rebooted", SHOW_KEY, false},
+        {"same run as ", "shares_run_with", SHOW_TEXT, false},
     };
     char note[NOTE_BYTES] = "";
     bool has_started = history_instant_ms(row, "started_at") != 0;

@@ -8,6 +8,7 @@
 #include "core/commands/apply.h"
 #include "core/commands/phase.h"
 #include "core/ledger/halt.h"
+#include "core/ledger/joined.h"
 #include "core/ledger/reboot_history.h"
 #include "core/ledger/settle.h"
 #include "core/model/feature_version.h"
@@ -242,6 +243,20 @@ static bool abandon_unconfirmed(struct lock_table *table, struct slice occurrenc
     return true;
 }
 
+/* Settles the firing of `occurrence` after the late success of the run with `token`. A firing that shares this run may
+ * have an unconfirmed grant by now, which is abandoned too. */
+static void follow_late_success(struct lock_table *table, struct slice occurrence, uint64_t token)
+{
+    firing_follow(table, occurrence);
+    const struct occurrence_key key = occurrence_key_of(occurrence, table->numbers.rules_version);
+    for (const struct firing_image *other = NULL; (other = joined_next(&table->draft, &key, other)) != NULL;) {
+        char name[FIRING_NAME_BYTES];
+        if (abandon_unconfirmed(table, firing_name(other, name))) {
+            draft_trim(&table->draft, token, &table->numbers);
+        }
+    }
+}
+
 /* Returns the time since the run's grant. Cluster time leaves out outages, during which a job goes on, and the wall
  * clock may have been set back. So only the larger of the two is an upper bound. */
 static uint64_t time_since_grant_ms(const struct table_image *numbers, const struct run_image *run)
@@ -269,10 +284,12 @@ static void record_late_outcome(struct lock_table *table, struct run_image *run,
     const struct run_view view = run_view_of(draft, run);
     event_tell_run(table, EVENT_RELEASED, &view, (struct slice){0});
     (void)halt_end_by_run(table, run);
-    if (outcome_closes(reported) && abandon_unconfirmed(table, run->occurrence)) {
+    if (!outcome_closes(reported)) {
+        firing_follow(table, run->occurrence);
+    } else if (abandon_unconfirmed(table, run->occurrence)) {
         draft_trim(draft, command->token, &table->numbers);
     } else {
-        firing_follow(table, run->occurrence);
+        follow_late_success(table, run->occurrence, command->token);
     }
 }
 
@@ -291,7 +308,7 @@ static void record_forgotten_success(struct lock_table *table, struct table_hand
     if (command->outcome == RUN_SUCCEEDED) {
         table_date_success(table, draft);
     }
-    firing_follow(table, occurrence->name);
+    follow_late_success(table, occurrence->name, 0);
     table_keep(table, handle, draft);
     halt_share_success(table, command->schedule_id, command->token, command->outcome);
 }

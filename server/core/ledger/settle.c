@@ -253,16 +253,27 @@ static void settle_never_started(struct lock_table *table, size_t position, cons
     move(table, position, is_over ? FIRING_MISSED : FIRING_OPEN);
 }
 
+static void reopen(struct firing_image *record)
+{
+    record->is_unreported = false;
+    record->state = FIRING_OPEN;
+    record->reason = FIRING_REASON_HOLDER_LOST;
+}
+
 /* Reopens a record whose success was only presumed, once the holder has reported a result. Success is presumed when a
  * lock with `release=no` expires. The caller then settles the record again, as for any other run whose lock expired. */
 static void reopen_if_reported(struct schedule_draft *draft, struct firing_image *record,
-                               const struct occurrence_history *history)
+                               const struct occurrence_key *key, const struct occurrence_history *history)
 {
     const struct run_image *run = record->is_unreported ? draft_find_run(draft, record->token) : NULL;
-    if (run != NULL && !run_is_unreported(run) && history->newest != NULL) {
-        record->is_unreported = false;
-        record->state = FIRING_OPEN;
-        record->reason = FIRING_REASON_HOLDER_LOST;
+    if (run == NULL || run_is_unreported(run) || history->newest == NULL) {
+        return;
+    }
+    reopen(record);
+    for (struct firing_image *other = NULL; (other = joined_next(draft, key, other)) != NULL;) {
+        if (other->is_unreported && other->token == run->token) {
+            reopen(other);
+        }
     }
 }
 
@@ -276,7 +287,7 @@ void firing_settle(struct lock_table *table, size_t position)
         key = (struct occurrence_key){.name = firing_name(record, name)};
     }
     const struct occurrence_history history = draft_find_history(draft, &key, RULES_VERSION_FIRINGS);
-    reopen_if_reported(draft, record, &history);
+    reopen_if_reported(draft, record, &key, &history);
     if (record->state == FIRING_SUCCEEDED) {
         /* A success is final. But the number of attempts can still drop, if another attempt is reported late as
          * abandoned. */

@@ -61,6 +61,7 @@ static void assert_firing_equal(const struct firing_image *a, const struct firin
     SAME(skip_s);
     SAME(is_excused);
     SAME(continues_s);
+    SAME(joined_round);
     SAME(state);
     SAME(reason);
     SAME(attempts);
@@ -192,6 +193,8 @@ void assert_timetable_command_equal(const struct command *a, const struct comman
         SAME(trigger.rerun_of_s);
         SAME(trigger.is_forced);
         SAME(trigger.is_for_remaining);
+        SAME(trigger.has_seen);
+        SAME(trigger.seen_token);
         break;
     case COMMAND_PUT_ACK:
         SAME_SLICE(put_ack.schedule_id);
@@ -282,6 +285,7 @@ void assert_outcome_firings_equal(const struct outcome *a, const struct outcome 
 {
     SAME(is_timetable_gone);
     SAME(n_affected);
+    SAME(cover);
     assert_notes_equal(&a->notes, &b->notes);
     assert_int_equal(a->timetable != NULL, b->timetable != NULL);
     if (a->timetable != NULL && b->timetable != NULL) {

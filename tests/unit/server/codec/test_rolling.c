@@ -96,6 +96,14 @@ static const struct command side_commands[] = {
     {COMMAND_DELETE_TIMETABLE, .delete_timetable = {TEXT("c"), .holder = TEXT("a")}},
 };
 
+/* The second trigger is not needed, and the third joins the first. */
+static const struct command seen_commands[] = {
+    {COMMAND_PUT_TIMETABLE, .put_timetable = {TEXT("c"), TEXT("a"), HOURLY}},
+    {COMMAND_TRIGGER, .trigger = {TEXT("c"), TEXT("k"), .has_seen = true}},
+    {COMMAND_TRIGGER, .trigger = {TEXT("c"), TEXT("l"), .has_seen = true}},
+    {COMMAND_TRIGGER, .trigger = {TEXT("c"), TEXT("m"), .has_seen = true, .seen_token = 1}},
+};
+
 /* The commands of one feature version, and their golden files. */
 struct script {
     uint32_t rules_version;
@@ -113,6 +121,8 @@ static const struct script scripts[] = {
     {RULES_VERSION_PLANNED_EXPIRY, script_commands, sizeof script_commands / sizeof script_commands[0], "entry_scripts",
      "chunks_scripts"},
     {RULES_VERSION_SIDES, side_commands, sizeof side_commands / sizeof side_commands[0], "entry_sides", "chunks_sides"},
+    {RULES_VERSION_SEEN_TRIGGERS, seen_commands, sizeof seen_commands / sizeof seen_commands[0], "entry_seen",
+     "chunks_seen"},
 };
 #define N_SCRIPTS (sizeof scripts / sizeof scripts[0])
 

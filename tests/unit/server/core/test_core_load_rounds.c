@@ -133,6 +133,7 @@ SINCE_VERSION_11(CHANGE_DEFINE)
     X(no_result_but_open, record.lacks_result = true)                                                                  \
     X(outlived_without_report, (runs[0].is_scripted = true, runs[0].outlived_ms = 1))                                  \
     X(outlived_without_run, record.outlived_ms = 1)                                                                    \
+    X(joined_to_itself, record.joined_round = firing_round(&record))                                                   \
     X(early_round, record.continues_s = -1)
 UNSOUND(CHANGE_DEFINE)
 
@@ -197,6 +198,22 @@ static void the_state_of_lost_locks_needs_version_11_and_is_in_the_digest(void *
     expect_hostile(open_under_version_10, changes, sizeof changes / sizeof changes[0]);
 }
 
+static void open_under_version_11(struct specimen *specimen)
+{
+    open_under(specimen, 11);
+}
+
+#define SINCE_VERSION_12(X) X(joined_trigger, record.joined_round = T0_S)
+SINCE_VERSION_12(CHANGE_DEFINE)
+
+static void a_joined_trigger_needs_version_12_and_is_in_the_digest(void **state)
+{
+    (void)state;
+    static const struct change changes[] = {SINCE_VERSION_12(CHANGE_ROW)};
+    expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
+    expect_hostile(open_under_version_11, changes, sizeof changes / sizeof changes[0]);
+}
+
 static void unsound_state_is_refused(void **state)
 {
     (void)state;
@@ -227,6 +244,7 @@ int main(void)
         cmocka_unit_test(newer_state_needs_version_7_and_is_in_the_digest),
         cmocka_unit_test(the_state_of_scripts_needs_version_8_and_is_in_the_digest),
         cmocka_unit_test(the_state_of_lost_locks_needs_version_11_and_is_in_the_digest),
+        cmocka_unit_test(a_joined_trigger_needs_version_12_and_is_in_the_digest),
         cmocka_unit_test(unsound_state_is_refused),
         cmocka_unit_test(a_provisional_run_cannot_be_left_to_expire),
     };
