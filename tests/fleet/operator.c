@@ -244,15 +244,37 @@ static bool waiver_follow(const struct finding *finding)
     return true;
 }
 
+/* Whether a clone had the job, and no host that remains has it. A clone counts as retired from its start. */
+static bool job_is_left_by_clone(int job)
+{
+    bool had_clone = false;
+    for (int i = 0; i < fleet.journal.machine_count; i++) {
+        const struct host *host = &fleet.hosts[i];
+        if (host->file->jobs[job].is_listed) {
+            if (!host->is_retired) {
+                return false;
+            }
+            had_clone |= host_find(host->machine.host) != i;
+        }
+    }
+    return had_clone;
+}
+
 /* A host that has lost the job without telling the cluster, as after a clone, misses every round. Status asks whether
- * the host should have the job, and the operator deletes its timetable. Excuse: decides-unlisted. */
+ * the host should have the job, and the operator deletes its timetable. The same goes for a job that only a dead clone had.
+ * Excuse: decides-unlisted. */
 static bool unlisted_follow(const struct finding *finding)
 {
     if (strstr(finding->next, "baton firings") != finding->next) {
         return false;
     }
     const struct action *look = &command_parse(finding->next)->action;
-    if (look->job == NONE || look->machine == NONE || fleet.hosts[look->machine].file->jobs[look->job].is_listed) {
+    if (look->job == NONE) {
+        return false;
+    }
+    bool is_unlisted = look->machine != NONE ? !fleet.hosts[look->machine].file->jobs[look->job].is_listed
+                                             : job_is_left_by_clone(look->job);
+    if (!is_unlisted) {
         return false;
     }
     operator_type("baton schedule rm %s --timetable", strrchr(finding->next, ' ') + 1);

@@ -164,6 +164,26 @@ static bool job_lacks_host(const struct history *history, const struct job *job,
     return false;
 }
 
+/* Whether the job has no usable host: each is away, or is drained while another is away. Excuse: no-usable-host. */
+static bool job_awaits_any_host(const struct history *history, const struct job *job, int64_t at_ms)
+{
+    bool has_away = false;
+    bool has_drained = false;
+    for (int host = 0; host < history->journal->machine_count; host++) {
+        if (history->machines[host].host != host || !spans_contain(job->members[host].listed.surely, at_ms)) {
+            continue;
+        }
+        if (spans_contain(history->hosts[host].away.surely, at_ms)) {
+            has_away = true;
+        } else if (spans_contain(history->hosts[host].drained.possibly, at_ms)) {
+            has_drained = true;
+        } else {
+            return false;
+        }
+    }
+    return has_away || !has_drained;
+}
+
 /* Whether the problem can only end when a missing host returns. Read-only advice relies on that repair, which a retired
  * host never gets. Excuse: where-to-look. */
 static bool finding_awaits_host(const struct history *history, const struct finding *finding, int64_t at_ms)
@@ -172,20 +192,13 @@ static bool finding_awaits_host(const struct history *history, const struct find
     if (named != NONE) {
         return spans_contain(history->hosts[named].away.surely, at_ms);
     }
-    int job = history_find_job(history, finding->name);
+    const int job = history_find_job(history, finding->name);
     const int shown = history_find_job(history, finding_name_shown(finding));
     if (shown != NONE && shown != job && job_lacks_host(history, &history->jobs[shown], at_ms)) {
         return true;
     }
-    job = strcmp(finding->state, "no_host") == 0 ? job : NONE;
-    for (int host = 0; job != NONE && host < history->journal->machine_count; host++) {
-        if (history->machines[host].host == host &&
-            spans_contain(history->jobs[job].members[host].listed.surely, at_ms) &&
-            !spans_contain(history->hosts[host].away.surely, at_ms)) {
-            return false;
-        }
-    }
-    return job != NONE;
+    return job != NONE && strcmp(finding->state, "no_host") == 0 &&
+           job_awaits_any_host(history, &history->jobs[job], at_ms);
 }
 
 /* Whether the advice is a command that shows a drain, or a pause on which the job depends, and that drain or pause is
@@ -233,7 +246,34 @@ static bool job_is_crowded_out(const struct history *history, int index, struct 
     return false;
 }
 
+/* Whether a run that began in this period did its work, but gave up its wait to reboot. That is a new failure, which no
+ * repair prevents. reboot_waits.c judges the wait itself. Excuse: fails-anew. */
+static bool job_gave_up_reboot(const struct history *history, const struct job *job, struct span period)
+{
+    for (size_t i = 0; i < job->grant_count; i++) {
+        const struct run *run = job->grants[i]->run;
+        if (run->granted_ms >= period.from_ms && run->unlocked_ms <= period.to_ms && run->needs_reboot &&
+            run->reboot_granted_ms == NEVER && run->lock_end == LOCK_RELEASED && run->recorded_success_ms == NEVER &&
+            grant_find_reboot(history, job->grants[i]) == NEVER) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- the steps ---- */
+
+/* Whether a host of a job with stages has failed, and is paused. */
+static bool job_has_paused_failure(const struct history *history, const struct job *job, int64_t at_ms)
+{
+    for (int host = 0; job->has_stages && host < history->journal->machine_count; host++) {
+        const struct member *member = &job->members[host];
+        if (spans_contain(member->unsound.surely, at_ms) && spans_contain(member->paused.surely, at_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
 
 /* A finding's advice, as the operator typed it. */
 struct step {
@@ -257,6 +297,8 @@ static struct breach breach_make_for_step(const struct history *history, const c
     const struct job_spec *spec = breach.job != NONE ? job_find_spec(&history->jobs[breach.job], at_ms, at_ms) : NULL;
     if (spec != NULL) {
         breach_tag_spec(&breach, spec);
+        breach_tag_if(&breach, job_has_paused_failure(history, &history->jobs[breach.job], at_ms),
+                      "failed-stage-paused");
         breach_tag_declarers(&breach, history);
     }
     return breach;
@@ -296,6 +338,10 @@ static bool step_judge(const struct verdict *verdict, const struct step *step)
         if (job != NONE && (job_find_spec(&history->jobs[job], period.from_ms, period.to_ms) == NULL ||
                             job_is_crowded_out(history, job, period))) {
             return false; /* Excuse: unsettled-step. */
+        }
+        if (job != NONE && action->verb != VERB_READ &&
+            job_gave_up_reboot(history, &history->jobs[job], (struct span){action->began_ms, probe->at_ms})) {
+            return false;
         }
         struct breach breach = breach_make_for_step(history, "5.advice-leads-nowhere", step, probe->at_ms);
         breach_tag(&breach, has_led_on ? "circle" : "unchanged");

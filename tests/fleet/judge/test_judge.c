@@ -1057,6 +1057,24 @@ static void advice_shows_parent_that_lacks_host(struct builder *builder, bool is
     add_look(builder, OTHER, "baton history other");
 }
 
+static void advice_shows_unusable_hosts(struct builder *builder, bool is_broken)
+{
+    add_event(builder, 50, ENTRY_AGENT_KILLED, A, true);
+    add_action(builder, 70, VERB_DRAIN, NONE, B);
+    add_action(builder, 70, VERB_DRAIN, NONE, is_broken ? A : C);
+    add_probes(builder, 90, END, "no_host", "no_host")->findings->next =
+        builder_copy_text(builder, "baton hosts --prefix job");
+    add_look(builder, JOB, "baton hosts --prefix job");
+}
+
+/* Only a wait that began after the step is a new failure. */
+static void advised_run_gives_up_reboot(struct builder *builder, bool is_broken)
+{
+    add_vain_wait(builder, A, 80);
+    advise(builder, 50, END, "baton trigger job");
+    add_advice(builder, is_broken ? 100 : DUE - 1, VERB_TRIGGER);
+}
+
 static void advice_joins_commands(struct builder *builder, bool is_broken)
 {
     advise(builder, 90, 100, is_broken ? "baton trigger other && baton trigger job" : "baton trigger other");
@@ -1539,6 +1557,8 @@ static const struct test_case cases[] = {
     CASE(advice_awaits_run, "5.advice-leads-nowhere", "unchanged"),
     CASE(advice_shows_parent, "5.advice-leads-nowhere", "next-is-status"),
     CASE(advice_shows_parent_that_lacks_host, "5.advice-leads-nowhere", "child"),
+    CASE(advice_shows_unusable_hosts, "5.advice-leads-nowhere", "shown-no_host"),
+    CASE(advised_run_gives_up_reboot, "5.advice-leads-nowhere", "next-is-trigger"),
     CASE(advice_joins_commands, "5.advice-has-several-steps", "next-is-trigger"),
     CASE(advice_revokes, "5.advice-kills-run", "next-is-revoke"),
     CASE(advice_triggers_waiting_job, "5.advice-runs-job-twice", "next-is-trigger"),
