@@ -33,6 +33,17 @@ def is_in_event_loop() -> bool:
     return sys.get_asyncgen_hooks().firstiter is not None
 
 
+def _is_main(task: Any) -> bool:
+    """Whether the loop runs until this task ends. asyncio has no public way to ask that."""
+    return any("run_until_complete" in getattr(callback, "__qualname__", "") for callback, _ in getattr(task, "_callbacks", None) or ())
+
+
+def _cancel_the_rest(main: Any) -> None:
+    """Unlike asyncio.run, run_until_complete would leave the other tasks to resume without the lock."""
+    for task in sys.modules["asyncio"].all_tasks(main.get_loop()):
+        task.cancel()
+
+
 def _pause() -> None:
     """Under gevent, an unpatched time.sleep would stall the renewals, which share this thread."""
     threading.Event().wait(CHECK_INTERVAL)
@@ -164,11 +175,17 @@ class Interrupter:
             self._lock.check()
 
     def _cancel_tasks(self) -> None:
-        """Runs in the loop, which may be much later than the signal."""
+        """Runs in the loop, which may be much later than the signal.
+
+        While the lock lasts, the main task goes first: its clean-up may need the others, and a TaskGroup would cancel them a second time."""
         tasks = sys.modules["asyncio"].all_tasks()
+        if self._lock.remaining > REPEAT_FROM:
+            tasks = list(filter(_is_main, tasks))
         if tasks and self._is_needed() and self._lock.lost:
             self._has_interrupted = self._has_cancelled_tasks = True
             for task in tasks:
+                if _is_main(task):
+                    task.add_done_callback(_cancel_the_rest)
                 task.cancel()
 
     def _throw(self) -> None:
