@@ -359,12 +359,36 @@ class Sync(Case):
             await asyncio.sleep(1.5)
             cancelled_at_clean_up.append(other.cancelled())
             baton_client.current()._state.deadline = 0
-            await asyncio.sleep(60)
-            self.fail("not cancelled again")
+            with self.assertRaises(asyncio.CancelledError):
+                await asyncio.sleep(60)
+            await other
+            self.fail("not cancelled as the lock ends")
 
         cancelled_at_clean_up: list[bool] = []
         self.assertRaises(baton_client.LockLost, client.lock(self.name, ttl=3600)(asyncio.run), main())
-        self.assertEqual(cancelled_at_clean_up, [True])
+        self.assertEqual(cancelled_at_clean_up, [False])
+
+    def test_the_default_interrupt_cancels_the_other_tasks_once_after_the_main_one(self) -> None:
+        async def other() -> None:
+            try:
+                await asyncio.sleep(60)
+            except asyncio.CancelledError:
+                await asyncio.sleep(0.1)
+                cleaned_up.append(True)
+
+        async def main() -> None:
+            tasks.append(asyncio.ensure_future(other()))
+            self.make_the_interrupt_due()
+            await asyncio.sleep(60)
+
+        tasks: list[asyncio.Future[None]] = []
+        cleaned_up: list[bool] = []
+        with contextlib.closing(asyncio.new_event_loop()) as loop:
+            for run in (asyncio.run, loop.run_until_complete):
+                self.setUp()
+                self.assertRaises(baton_client.LockLost, client.lock(self.name, ttl=3600)(run), main())
+            loop.run_until_complete(tasks[-1])
+        self.assertEqual(cleaned_up, [True, True])
 
     def test_the_default_interrupt_follows_a_loop_that_had_no_task_left(self) -> None:
         async def main() -> None:
@@ -928,6 +952,18 @@ class Celery(Case):
         self.assertEqual([sent["headers"][name] for name in ("id", "retries", "timelimit", "expires")], ["message", 2, [9, 8], None])
         self.assertEqual((sent["routing_key"], sent["properties"]["priority"], sent["body"][2]["chain"]), ("slow", 7, chain))
         self.assertGreater(datetime.fromisoformat(sent["headers"]["eta"]).timestamp(), began + 2)
+
+    def test_a_task_that_was_sent_again_sends_no_retry(self) -> None:
+        @self.app.task(name=self.name, shared=False, bind=True)
+        def task(this):
+            try:
+                self.guard(self.fail)()
+            except Exception as error:
+                raise this.retry(exc=error) from error
+
+        self.hold()
+        self.assert_sent_again(self.redeliver(task))
+        self.assertEqual(len(self.sent), 1)
 
     def test_a_task_is_not_sent_again_if_it_is_eager_or_the_broker_is_down(self) -> None:
         self.hold(0)

@@ -193,6 +193,7 @@ class Delivery:
             log.warning("schedule %s: the task could not be sent again, so it goes back to its queue: %s", request.schedule, error)
             raise exceptions.Reject(error, requeue=True) from error
         log.info("schedule %s: %s has already started this task, which returns in %g s", request.schedule, own[-1]["holder"], countdown)
+        self._message.called_directly = True  # so that `except Exception: self.retry()` only raises, and sends no second copy
         raise exceptions.Ignore(SENT_AGAIN)  # stores no result, and leaves a chain or chord to the new message
 
     def _after_countdown(self, session: Session, request: Request, note: str) -> Lease | None:
