@@ -54,7 +54,8 @@ bool handover_send_stored(int channel, const struct handover *handover, json_t *
 
 /* Reads the message into `handover`. Also sets those fields of `firing` that the message carries, such as the planned
  * time, the window and the stage; of its rules, only `has_timetable`, `is_participant` and `jitter_ms`. Sets `cron`,
- * `timezone` and `every_ms` in `declaration`, whose strings then point into the message. Returns false if no valid message is waiting. */
+ * `timezone` and `every_ms` in `declaration`, whose strings then point into the message. Returns false if no valid
+ * message is waiting. */
 bool handover_receive(int channel, struct handover *handover, struct firing *firing,
                       struct baton_timetable *declaration);
 

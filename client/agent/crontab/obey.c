@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "agent/crontab/crontab.h"
+#include "base/arena.h"
 #include "run/spec/reader.h"
 
 bool crontab_may_obey(const char *name, const char *value)

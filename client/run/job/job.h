@@ -133,8 +133,8 @@ void job_extend(struct job *job, uint64_t deadline_ns);
  * deadline requires that, and at once after a second call. Async-signal-safe and thread-safe. */
 void job_stop(struct job *job);
 
-/* Turns `keeps_children` and `spares_after` off, so that processes that outlive the command are stopped after all. The command itself is
- * not stopped. */
+/* Turns `keeps_children` and `spares_after` off, so that processes that outlive the command are stopped after all.
+ * The command itself is not stopped. */
 void job_keep_nothing(struct job *job);
 
 /* Forwards a signal to the command, but not to its descendants. Does nothing once the command has ended.

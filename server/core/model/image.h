@@ -4,6 +4,7 @@
 
 #include "base/limits.h"
 #include "core/model/command.h"
+#include "core/model/timetable_image.h"
 
 enum member_change_kind { MEMBER_CHANGE_NONE, MEMBER_CHANGE_ADD, MEMBER_CHANGE_REMOVE };
 /* `struct member_change` is the membership change in progress. Its strings are NUL-terminated. For a removal, only the
