@@ -831,9 +831,10 @@ static const char *refuse_asked(struct contract_model *model, struct contract_sc
         return model->wall_is_agreed ? "outside_window" : "not_ready";
     }
     const struct contract_facts *facts = &command->facts;
-    if (schedule != NULL && asked[0] != '\0' && facts->rule != 0) {
+    if (asked[0] != '\0' && facts->rule != 0) {
         bool was_to_be_kept_out = model->rules >= 12 && facts->stray_s != 0; /* when the leader added the facts */
-        if ((terms->is_outdated || was_to_be_kept_out) && facts->rule != schedule->timetable.definition.rule) {
+        bool is_in_force = schedule != NULL && facts->rule == schedule->timetable.definition.rule;
+        if ((terms->is_outdated || was_to_be_kept_out) && !is_in_force) {
             return "not_ready";
         }
         if (terms->is_outdated && facts->stray_s != 0 && model_ledger_granted(schedule, facts->stray_s) == NULL) {

@@ -41,7 +41,8 @@ bool model_shares_run(struct contract_schedule *schedule, const char *occurrence
 static void join_waiting(const struct contract_schedule *schedule, struct contract_firing *trigger)
 {
     for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
-        if (model_firing_is(at, "open") && at->rerun_of_s == 0 && !at->is_ahead && !at->is_unplanned) {
+        if (model_firing_is(at, "open") && at->planned_s <= trigger->planned_s && at->rerun_of_s == 0 &&
+            !at->is_ahead && !at->is_unplanned) {
             trigger->joined_s = first_joined(at).planned_s;
             trigger->joined_trigger = first_joined(at).trigger;
             return;

@@ -215,7 +215,8 @@ static json_t *trigger_send(struct request *request, const struct trigger *trigg
     return NULL;
 }
 
-/* Sends the trigger, and returns the firing that it opened, or that makes it needless. Returns NULL after reporting why there is neither. */
+/* Sends the trigger, and returns the firing that it opened, or that makes it needless. Returns NULL after reporting why
+ * there is neither. */
 static json_t *firing_open(struct request *request, const struct trigger *trigger)
 {
     char key[RANDOM_KEY_BYTES]; /* the idempotency key, so that a repeated request opens no second firing */

@@ -2,7 +2,8 @@
  *
  * A stop revokes a schedule's live grants. If the schedule has none, the stop ends its open firings instead, with the
  * exceptions in is_to_be_stopped and apply_stop. In both cases it marks the occurrences as stopped, and later acquires
- * for them get ATTEMPTS_EXHAUSTED. The mark is stored with the remembered occurrences, which every acquire consults, and not in the ledger. */
+ * for them get ATTEMPTS_EXHAUSTED. The mark is stored with the remembered occurrences, which every acquire consults,
+ * and not in the ledger. */
 #include "core/commands/apply.h"
 #include "core/ledger/halt.h"
 #include "core/ledger/settle.h"

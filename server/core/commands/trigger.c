@@ -298,7 +298,8 @@ void apply_trigger(struct lock_table *table, bool no_growth, const struct trigge
         record.is_solo = table->numbers.rules_version >= RULES_VERSION_ROUNDS &&
                          !slice_equal(schedule_job(&draft->image), command->schedule_id);
         record.window_end_ms = firing_trigger_window_end_ms(&draft->image.timetable.definition, table->numbers.wall_ms);
-        record.joined_round = command->has_seen && command->rerun_of_s == 0 ? joined_choose_round(&draft->image) : 0;
+        record.joined_round =
+            command->has_seen && command->rerun_of_s == 0 ? joined_choose_round(&draft->image, record.planned_s) : 0;
         (void)ledger_insert(draft, &record);
         draft->image.timetable.idle_since_s = 0;
         table_keep(table, handle, draft);

@@ -1,10 +1,11 @@
 #include "core/ledger/joined.h"
 
-uint64_t joined_choose_round(const struct schedule_image *image)
+uint64_t joined_choose_round(const struct schedule_image *image, int64_t now_s)
 {
     for (size_t i = 0; i < image->n_firings; i++) {
         const struct firing_image *record = &image->firings[i];
-        if (record->state == FIRING_OPEN && record->rerun_of_s == 0 && !record->is_ahead && !record->is_unplanned) {
+        if (record->state == FIRING_OPEN && record->planned_s <= now_s && record->rerun_of_s == 0 &&
+            !record->is_ahead && !record->is_unplanned) {
             return joined_round_of(record);
         }
     }

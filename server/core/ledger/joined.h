@@ -15,8 +15,9 @@ static inline uint64_t joined_round_of(const struct firing_image *record)
     return record->joined_round != 0 ? record->joined_round : firing_round(record);
 }
 
-/* Returns the `joined_round` for a new trigger: that of the newest open firing that is not a rerun, or 0. */
-uint64_t joined_choose_round(const struct schedule_image *image);
+/* Returns the `joined_round` for a new trigger: that of the newest open firing that is due and is not a rerun, or 0. So
+ * a trigger is never older than the firing that it joins. */
+uint64_t joined_choose_round(const struct schedule_image *image, int64_t now_s);
 
 /* Iterates over the records that share a run with the occurrence `key`, including its own. Returns the one after
  * `previous` (NULL: the first), or NULL at the end. An occurrence that shares no run has no such records. */
