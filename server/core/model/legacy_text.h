@@ -9,7 +9,7 @@
 #define BATON_CORE_MODEL_LEGACY_TEXT_H
 
 #include "core/model/fleet.h"
-#include "core/model/timetable.h"
+#include "core/model/timetable_image.h"
 
 /* Returns the cause of a recorded refusal. Here and in agent_report_rejection, the slices in the result point into the
  * argument's strings. */
