@@ -2,6 +2,34 @@
 
 #include "parents.h"
 
+/* Returns when the newest rerun of this turn of a planned firing is under way or has failed. */
+static struct spans turn_find_reopened(const struct history *history, const struct firing *firing, int index)
+{
+    const struct job *job = &history->jobs[firing->job];
+    struct spans reopened = {0};
+    for (const struct firing *rerun = firing + 1; rerun < job->firings + job->firing_count; rerun++) {
+        const struct turn *turn = &rerun->turns[index];
+        if (rerun->rerun_ms != 0 && rerun->rerun_ms == firing->id.planned_ms && turn->attempts > 0) {
+            reopened = spans_unite(history->arena, reopened, spans_make(history->arena, turn->granted_ms, NEVER));
+            reopened = spans_subtract(history->arena, reopened, spans_make(history->arena, turn->recorded_ms, NEVER));
+        }
+    }
+    return reopened;
+}
+
+/* Returns when the child's parents have succeeded, and no rerun has taken that back. Excuse: parent-fails-anew. */
+static struct spans parents_find_lasting_success(const struct history *history, const struct firing *child)
+{
+    struct spans success = parents_find_success(history, child);
+    for (int i = 0; i < child->spec->parent_count; i++) {
+        const struct firing *firing = parent_find_firing(history, child->spec->parents[i], child);
+        for (int turn = 0; firing != NULL && turn < MACHINES_MAX; turn++) {
+            success = spans_subtract(history->arena, success, turn_find_reopened(history, firing, turn));
+        }
+    }
+    return success;
+}
+
 bool turn_has_machine(const struct history *history, const struct firing *firing, int turn, int machine)
 {
     int host = history->machines[machine].host;
@@ -31,7 +59,7 @@ struct spans firing_find_free(const struct history *history, const struct firing
     }
     /* A failed host's retry need not wait for parents: it depends on the same parent firings as the failed run, and
      * those had succeeded. */
-    return spans_intersect(arena, chances, spans_unite(arena, parents_find_success(history, firing), retrying));
+    return spans_intersect(arena, chances, spans_unite(arena, parents_find_lasting_success(history, firing), retrying));
 }
 
 int64_t holds_find_first(const struct spans all[HOLD_COUNT], unsigned holds, int64_t from_ms)

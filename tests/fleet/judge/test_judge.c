@@ -529,6 +529,18 @@ static void group_pause_fills_window(struct builder *builder, bool is_broken)
     add_run(builder, OTHER, A, 60, 110, COMMAND_SUCCEEDED);
 }
 
+static void parent_is_rerun(struct builder *builder, bool is_broken)
+{
+    make_child(builder);
+    builder->job->offset_ms = (DUE + 30) * MINUTE_MS;
+    add_run(builder, OTHER, A, 60, 61, COMMAND_SUCCEEDED);
+    struct action *rerun = add_action(builder, 70, VERB_TRIGGER, OTHER, NONE);
+    rerun->trigger = 1;
+    rerun->rerun_ms = minute(DUE);
+    add_run(builder, OTHER, A, 71, 72, is_broken ? COMMAND_SUCCEEDED : COMMAND_FAILED)->firing =
+        (struct firing_id){.trigger = 1};
+}
+
 static void host_joins_parent(struct builder *builder, bool is_broken)
 {
     make_child(builder);
@@ -1498,6 +1510,7 @@ static const struct test_case cases[] = {
     CASE(clone_starts_after_skip, "4.firing-not-started", "clone"),
     CASE(clocks_stay_wrong, "4.firing-not-started", "single"),
     CASE(group_pause_fills_window, "4.firing-not-started", "single"),
+    CASE(parent_is_rerun, "4.firing-not-started", "child"),
     CASE(host_joins_parent, "4.firing-not-started", "child"),
     CASE(oldest_was_drained, "4.oldest-not-first", "lost-its-turn"),
     CASE(second_round, "4.oldest-not-first", "rolling"),
