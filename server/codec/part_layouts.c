@@ -273,6 +273,7 @@ static const struct field firing_fields[] = {
     {"is_paused_later", .value = AT(firing_image, is_paused_later)},
     {"ttl_refusal", .value = AT(firing_image, ttl_refusal), .rule = &ttl_refusal_rule},
     {"joined_round", .value = AT(firing_image, joined_round)},
+    {"has_host_pause", .value = AT(firing_image, has_host_pause)},
 };
 const struct layout firing_layout = {&wire__firing__descriptor, sizeof(struct firing_image),
                                      FIELDS(firing_fields),     .is_valid = firing_is_valid,

@@ -239,7 +239,8 @@ static void add_firing(struct buffer *bytes, const struct firing_image *record)
                (record->is_unplanned ? 1u : 0u) | (record->is_forced ? 2u : 0u) | (uint64_t)record->rerun_of_s << 2);
     add_number(bytes, (record->is_claimed ? 1u : 0u) | (record->was_missed ? 2u : 0u) | (uint64_t)record->local_s << 2);
     add_number(bytes, (record->has_exit_code ? 1u : 0u) | (record->is_in_doubt ? 2u : 0u) |
-                          (record->is_paused_later ? 4u : 0u) | (unsigned)record->ttl_refusal << 3);
+                          (record->is_paused_later ? 4u : 0u) | (unsigned)record->ttl_refusal << 3 |
+                          (record->has_host_pause ? 32u : 0u));
     add_number(bytes, (uint64_t)(int64_t)record->exit_code);
     add_number(bytes, record->token);
     add_slice(bytes, record->holder);

@@ -227,6 +227,23 @@ const struct contract_freeze *model_freeze_of(const struct contract_model *model
     return own != NULL ? own : freeze_over(model, model_job_of(model, schedule));
 }
 
+bool model_has_host_pause(const struct contract_model *model, const struct contract_schedule *member)
+{
+    size_t job_len = strlen(member->rolling.constraints.job);
+    for (int i = 0; model->rules >= 12 && job_len > 0 && i < CONTRACT_FREEZES; i++) {
+        const char *scope = model->freezes[i].scope;
+        if (strcspn(scope, "*") > job_len + 1 && is_in_scope(scope, member->id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool model_firing_is_host_paused(const struct contract_firing *firing)
+{
+    return firing->has_host_pause && firing->reason != NULL && model_text_equal(firing->reason, "frozen");
+}
+
 /* ---- events ---- */
 
 struct contract_event *model_tell(struct contract_model *model, enum contract_event_kind kind, const char *name)

@@ -536,10 +536,12 @@ static void record_grant(struct contract_model *model, struct contract_schedule 
         if (range != NULL) {
             firing.state = "missed";
             firing.reason = range->reason;
+            firing.has_host_pause = range->has_host_pause;
             take_from_range(model, schedule, range, facts);
         } else if (twin != NULL && !model_firing_is_granted(twin)) {
             firing.state = twin->state;
             firing.reason = twin->reason;
+            firing.has_host_pause = twin->has_host_pause;
             model_ledger_remove(schedule, twin);
             model->counts.twins_moved++;
         }
@@ -736,6 +738,7 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
     if (is_awaited && model->rules >= 10 && model_text_equal(reason, "frozen") &&
         model_text_equal(firing->reason, reason)) {
         follow_pause(schedule, firing, message);
+        firing->has_host_pause = model_has_host_pause(model, schedule);
     }
     if (firing != NULL) {
         model_ledger_tidy(model, schedule);

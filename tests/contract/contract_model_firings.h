@@ -127,6 +127,7 @@ struct contract_firing {
     bool is_in_doubt;     /* model only: the cluster from before a restore may have run it */
     bool was_missed;      /* model only: its `missed` event has been emitted */
     bool is_excused;      /* model only: a reboot held it back until the next firing */
+    bool has_host_pause;  /* model only: its host had a pause of its own when it last became `frozen` */
     bool is_paused_later; /* model only: it is `frozen` by a pause that began after it had come due */
     bool is_given_up;     /* model only: a member with a stage has skipped it during a pause or drain */
     bool has_ttl_refusal; /* model only: a host was refused for its TTL */

@@ -505,7 +505,8 @@ static void collapse_misses(struct contract_model *model, struct contract_schedu
         size_t n = 0;
         bool has_moved = false;
         while (i + n < schedule->n_firings && is_plain_miss(schedule, &row[n]) &&
-               model_text_equal(row[n].reason, row->reason) && row[n].is_excused == row->is_excused) {
+               model_text_equal(row[n].reason, row->reason) && row[n].is_excused == row->is_excused &&
+               model_firing_is_host_paused(&row[n]) == model_firing_is_host_paused(row)) {
             has_moved = has_moved || row[n].has_moved;
             count += row[n++].count;
         }
@@ -519,6 +520,7 @@ static void collapse_misses(struct contract_model *model, struct contract_schedu
                                         .state = "missed",
                                         .reason = row->reason,
                                         .is_excused = row->is_excused,
+                                        .has_host_pause = row->has_host_pause,
                                         .is_in_doubt = row->is_in_doubt};
         for (; n > 1; n--) {
             range.first_s = row[1].first_s < range.first_s ? row[1].first_s : range.first_s;

@@ -13,6 +13,7 @@ enum verdict { DRAINED, SKIPPED, SUCCEEDED, FROZEN, PENDING };
 struct question {
     int64_t instant_s;                   /* the parent's last planned instant; 0: none */
     const struct contract_firing *child; /* the child's trigger, from feature version 6 on; NULL: none */
+    bool omits_paused_hosts;
 };
 
 static bool stands_in_for(const struct contract_firing *record, int64_t instant_s)
@@ -103,6 +104,16 @@ static enum verdict verdict_of(const struct contract_firing *record)
                                                          : PENDING;
 }
 
+/* Whether the member has not tried the firing, and its host is paused or was refused for that. `record` may be NULL. */
+static bool is_left_to_pause(const struct contract_model *model, const struct contract_schedule *member,
+                             const struct contract_firing *record)
+{
+    bool is_paused = model_has_host_pause(model, member);
+    return record == NULL
+               ? is_paused
+               : record->attempts == 0 && !record->is_forced && (is_paused || model_firing_is_host_paused(record));
+}
+
 /* Returns the verdict for one schedule of a parent. `is_excused` means that the schedule need not have run. */
 static enum verdict judge_schedule(struct contract_model *model, struct contract_schedule *schedule,
                                    struct question question, bool is_excused)
@@ -126,7 +137,9 @@ static enum verdict judge_schedule(struct contract_model *model, struct contract
         model->counts.parents_locked++;
         return PENDING;
     }
-    return verdict;
+    bool is_omitted = question.omits_paused_hosts && verdict > SUCCEEDED && !is_locked(schedule, record, instant_s) &&
+                      is_left_to_pause(model, schedule, record);
+    return is_omitted ? DRAINED : verdict;
 }
 
 struct judgement {
@@ -159,8 +172,14 @@ static struct judgement judge_parent(struct contract_model *model, const char *i
     if (!model_has_timetabled_member(model, id) && (plain == NULL || !plain->has_timetable)) {
         return (struct judgement){.verdict = PENDING};
     }
-    return model_members(model, id).n > 0 ? judge_members(model, id, question)
-                                          : (struct judgement){judge_schedule(model, plain, question, false), id};
+    if (model_members(model, id).n == 0) {
+        return (struct judgement){judge_schedule(model, plain, question, false), id};
+    }
+    /* Paused hosts count only if the whole job is paused, or if no other host takes part. */
+    struct question of_others = question;
+    of_others.omits_paused_hosts = model_freeze_of(model, id) == NULL;
+    const struct judgement others = judge_members(model, id, of_others);
+    return others.verdict >= SUCCEEDED ? others : judge_members(model, id, question);
 }
 
 /* Whether the child's firing came due during the parent's pause. From feature version 6 on, only such a firing is
@@ -202,7 +221,8 @@ const char *model_refuse_for_parents(struct contract_model *model, const struct 
         char parent[CONTRACT_TEXT] = "";
         memcpy(parent, line, strcspn(line, "\n"));
         REQUIRE(n < CONTRACT_PARENTS);
-        const struct question question = {facts->instants_s[n++], model->rules >= 6 ? trigger : NULL};
+        const struct question question = {.instant_s = facts->instants_s[n++],
+                                          .child = model->rules >= 6 ? trigger : NULL};
         const struct judgement found = judge_parent(model, parent, question);
         bool is_unexcused = found.verdict == FROZEN && model->rules >= 6 &&
                             !came_due_in_pause(model, turn, found.id, question.instant_s);

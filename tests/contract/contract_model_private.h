@@ -192,6 +192,9 @@ struct contract_freeze *model_next_over(const struct contract_model *model, stru
 /* Returns the freeze that covers the schedule, else the one that covers its job, else NULL. Of several, it picks the
  * one that ends last, and then the widest (the contract leaves that open). */
 const struct contract_freeze *model_freeze_of(const struct contract_model *model, const char *schedule);
+/* Whether a freeze covers the member by some of its host's name. Never before feature version 12. */
+bool model_has_host_pause(const struct contract_model *model, const struct contract_schedule *member);
+bool model_firing_is_host_paused(const struct contract_firing *firing);
 
 /* Records the run's outcome and end time. Does not free its slot. */
 void model_end(const struct contract_model *model, struct contract_run *run, enum contract_result outcome);

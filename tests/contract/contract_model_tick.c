@@ -162,6 +162,7 @@ static void blame_pause(struct contract_model *model, struct contract_schedule *
     char parent[CONTRACT_TEXT];
     if (freeze != NULL && freeze->created_wall_ms < firing->first_s * 1000) {
         firing->reason = "frozen";
+        firing->has_host_pause = model_has_host_pause(model, schedule);
     } else if (model_find_paused_parent(model, schedule->id, firing->first_s, parent)) {
         char message[CONTRACT_TEXT];
         (void)snprintf(message, sizeof message, "%.20s was paused", parent);

@@ -174,6 +174,9 @@ struct traces acquire_leave_traces(const struct acquisition *acquisition)
         request.is_overlap_skip = acquisition->is_overlap_skip;
         request.is_frozen_skip = acquisition->command->decline == FIRING_REASON_SKIPPED &&
                                  (acquisition->code == OUTCOME_FROZEN || acquisition->drain != NULL);
+        const struct schedule_image *image = &acquisition->draft->image;
+        request.has_host_pause =
+            freezes_pause_host(acquisition->table, image->id, image->rolling.constraints.job, acquisition->pause);
         enum firing_reason reason = reason_of_refusal(acquisition);
         traces.is_mismatch = firing_note_unplanned(acquisition->draft, &request);
         traces.is_refusal = reason != FIRING_REASON_NONE && firing_note_refusal(acquisition->table, &request, reason);

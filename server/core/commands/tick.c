@@ -193,6 +193,7 @@ static void note_pause(struct lock_table *table, struct firing_image *record)
     }
     if (freeze_began_before(freezes_find_over(table, id), record->first_s * 1000)) {
         (void)firing_offer_reason(record, SOURCE_NO_CANDIDATE, FIRING_REASON_FROZEN);
+        record->has_host_pause = freezes_pause_host(table, id, table->draft.image.rolling.constraints.job, NULL);
         return;
     }
     const struct slice parent = parents_find_paused(table, record->first_s);

@@ -61,7 +61,8 @@ static bool index_applies(const struct lock_table *table, struct slice job, cons
 
 /* Returns the verdict of a parent that is a rolling job: of its participants' verdicts, the one that comes first in
  * `enum parent_verdict`. The index POOL_PROGRESS has each participant's verdict on its newest firing. A participant
- * need not be unpacked if its newest firing is the queried one and `index_applies` is true. */
+ * need not be unpacked if its newest firing is the queried one and `index_applies` is true. But the index doesn't show
+ * which hosts are paused. */
 static struct judgement judge_participants(struct lock_table *table, struct slice job, struct verdict_query query)
 {
     const struct pool progress = {POOL_PROGRESS, job, query.trigger != 0};
@@ -74,11 +75,14 @@ static struct judgement judge_participants(struct lock_table *table, struct slic
         if (is_former && !has_corrections(table)) {
             continue;
         }
-        if (uses_index && mark->value == pool_progress(query.instant_s, verdict)) {
-            at = pool_seek(table, progress, pool_progress(query.instant_s + 1, PARENT_PENDING));
-        } else {
+        bool is_indexed = uses_index && mark->value == pool_progress(query.instant_s, verdict);
+        if (!is_indexed || (query.omits_paused_host && verdict < PARENT_SUCCEEDED)) {
             query.is_excused = is_former || drains_find(table, mark->entry->host) != NULL;
+            query.has_host_pause = freezes_pause_host(table, mark->entry->id, job, NULL);
             verdict = verdict_of_slot(table, mark->entry->slot, &query);
+        }
+        if (is_indexed && mark->value == pool_progress(query.instant_s, verdict)) {
+            at = pool_seek(table, progress, pool_progress(query.instant_s + 1, PARENT_PENDING));
         }
         if (verdict < first.verdict ||
             (verdict == first.verdict && slice_compare(mark->entry->id, first.schedule_id) < 0)) {
@@ -86,6 +90,19 @@ static struct judgement judge_participants(struct lock_table *table, struct slic
         }
     }
     return first;
+}
+
+/* Judges a rolling job without its paused hosts, unless the whole job is paused or no other host takes part. */
+static struct judgement judge_round(struct lock_table *table, struct slice job, struct verdict_query query)
+{
+    query.omits_paused_host =
+        table->numbers.rules_version >= RULES_VERSION_PAUSED_HOSTS && freezes_find_over(table, job) == NULL;
+    const struct judgement found = judge_participants(table, job, query);
+    if (!query.omits_paused_host || found.verdict <= PARENT_SUCCEEDED) {
+        return found;
+    }
+    query.omits_paused_host = false;
+    return judge_participants(table, job, query);
 }
 
 static struct judgement judge_parent(struct lock_table *table, const struct timetable_plan *plan,
@@ -102,7 +119,7 @@ static struct judgement judge_parent(struct lock_table *table, const struct time
     query.is_excused = true; /* with participants, plain JOB counts only while it holds a lock */
     bool plain_runs =
         has_corrections(table) && plain != NULL && verdict_of_slot(table, plain->slot, &query) == PARENT_PENDING;
-    return plain_runs ? pending : judge_participants(table, plan->schedule_id, query);
+    return plain_runs ? pending : judge_round(table, plan->schedule_id, query);
 }
 
 /* Whether the child came due during the pause that kept its parent `paused_id` from running. Before feature version 6,

@@ -25,7 +25,8 @@ struct child_firing {
  *
  * A parent without a timetable, or with only drained participants, may still succeed. From feature version 6 on, a
  * paused parent counts as pending unless the child came due during the pause. From version 11 on, such a pause takes
- * precedence over all other parents. Overwrites `table->other`. */
+ * precedence over all other parents. From version 12 on, a rolling parent can succeed without the hosts that have a
+ * pause of their own. Overwrites `table->other`. */
 enum outcome_code parents_judge(struct lock_table *table, const struct parent_query *query,
                                 const struct child_firing *child, struct slice *parent);
 

@@ -447,10 +447,12 @@ static void take_over(struct lock_table *table, const struct firing_request *req
     if (range != LEDGER_NONE) {
         record->state = FIRING_MISSED;
         record->reason = draft->firings[range].reason;
+        record->has_host_pause = draft->firings[range].has_host_pause;
         ledger_split(draft, range, request->facts, table->numbers.rules_version);
     } else if (twin != LEDGER_NONE) { /* the twin has no grant, or the acquire would have been redirected to it */
         record->state = draft->firings[twin].state;
         record->reason = draft->firings[twin].reason;
+        record->has_host_pause = draft->firings[twin].has_host_pause;
         ledger_remove(draft, twin);
     }
 }
@@ -561,6 +563,19 @@ static bool pause_began_after_due(struct lock_table *table, const struct firing_
            pause->created_wall_ms / 1000 > record->planned_s;
 }
 
+/* Whether the firing came due in a pause of its job, and the hosts that heard of the pause have given it up. A host that
+ * was cut off may still request it. The reason must then stay, because it tells an agent that starts later not to catch
+ * up on the firing. A participant's record is closed instead (skips.h). */
+static bool is_skipped_by_pause(const struct lock_table *table, const struct firing_image *record)
+{
+    const struct schedule_image *image = &table->draft.image;
+    int64_t within_ms = (int64_t)image->timetable.info.last_request_within_ms;
+    bool came_due_in_pause = record->reason == FIRING_REASON_FROZEN && !record->is_paused_later &&
+                             !firing_has_paused_parent(&table->draft, record);
+    return table->numbers.rules_version >= RULES_VERSION_KEPT_PAUSES && came_due_in_pause && record->trigger == 0 &&
+           !schedule_has_job(image) && within_ms != 0 && table->numbers.wall_ms >= record->planned_s * 1000 + within_ms;
+}
+
 /* Returns the record of the firing that was refused, or NULL. Sets `is_new` if the record had to be created. */
 static struct firing_image *find_refused(struct lock_table *table, const struct firing_request *request, bool *is_new)
 {
@@ -583,7 +598,7 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
         source = SOURCE_AFTER_REBOOT;
     }
     if (record != NULL && firing_is_waiting(record) && record->attempts == 0 &&
-        !(keeps_reasons(table) && window_is_over(table, record))) {
+        !(keeps_reasons(table) && window_is_over(table, record)) && !is_skipped_by_pause(table, record)) {
         has_changed |= note_giving_up(table, record, request);
         /* The request shows that the timetable is in use, so `idle_since_s` must be reset below. Count that reset as a
          * change, even if the record already has this reason from a tick. */
@@ -601,6 +616,10 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
             }
             keep_note(table, record, request->message, request->cause);
             has_changed = true;
+        }
+        if (record->reason == reason && reason == FIRING_REASON_FROZEN) {
+            has_changed |= record->has_host_pause != request->has_host_pause;
+            record->has_host_pause = request->has_host_pause;
         }
     }
     if (has_changed) {

@@ -35,6 +35,7 @@ struct firing_request {
     bool is_of_parent;          /* the firing is skipped because a parent was skipped */
     bool is_overlap_skip;       /* the firing is skipped because an earlier run holds the lock */
     bool is_frozen_skip;        /* the host reported a skip, but was refused for a pause or drain */
+    bool has_host_pause;        /* the participant's host has a pause of its own */
 };
 
 /* Whether the leader computed `facts` from the schedule's current timetable, and their values are plausible. */

@@ -60,6 +60,7 @@ static bool apply_to_record(struct lock_table *table, size_t position)
             rolling->skipped_round_s = record->planned_s;
         }
         record->reason = skip.reason;
+        record->has_host_pause = freezes_pause_host(table, table->draft.image.id, rolling->constraints.job, NULL);
         firing_close(table, position);
         return true;
     }

@@ -167,6 +167,9 @@ static bool reason_is_sound(const struct firing_image *record, const struct tabl
         (record->ttl_refusal > TTL_REFUSAL_TOO_LONG || numbers->rules_version < RULES_VERSION_TTL_REFUSALS)) {
         return false;
     }
+    if (record->has_host_pause && numbers->rules_version < RULES_VERSION_PAUSED_HOSTS) {
+        return false;
+    }
     if (record->has_rebooted && (record->token == 0 || numbers->rules_version < RULES_VERSION_REBOOT_HISTORY)) {
         return false;
     }

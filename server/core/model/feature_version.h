@@ -205,6 +205,10 @@
 /* A trigger may state what its sender has seen. It then opens only where it is still needed, and shares one run with a
  * waiting firing (ledger/joined.h). */
 #define RULES_VERSION_SEEN_TRIGGERS      12u
+/* The children of a rolling job go on without a host that has a pause of its own (ledger/parents.h). */
+#define RULES_VERSION_PAUSED_HOSTS       12u
+/* Once a pause has skipped a firing, the refusal of a late request does not replace the reason `frozen`. */
+#define RULES_VERSION_KEPT_PAUSES        12u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

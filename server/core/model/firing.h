@@ -177,6 +177,9 @@ struct firing_image {
     /* The reason became `frozen` through a pause that began after the firing had come due. Set only in an open record.
      * Since feature version 11. */
     bool is_paused_later;
+    /* The participant's host had a pause of its own when the record last got the reason `frozen`. The flag outlasts the
+     * pause, and means nothing with another reason (firing_is_host_paused). Since feature version 12. */
+    bool has_host_pause;
     /* A host has requested the firing, and was refused for its TTL. The reason stays `nobody_asked`, so that every
      * other reason takes precedence, as when a client asks again with another TTL. Since feature version 12. */
     enum ttl_refusal ttl_refusal;

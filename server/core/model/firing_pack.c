@@ -246,6 +246,7 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
 #define RECORD_IS_IN_DOUBT   65536u
 #define RECORD_PAUSED_LATER  131072u
 #define RECORD_TTL_SHIFT     18u /* the two bits from here on hold `ttl_refusal` */
+#define RECORD_HOST_PAUSE    1048576u
 #define RECORD_STATE_BITS    3u
 #define RECORD_LENGTH_BYTES  2u
 
@@ -260,7 +261,7 @@ static unsigned record_flags(const struct firing_image *record)
            (record->has_rebooted ? RECORD_HAS_REBOOTED : 0) | (record->is_unreported ? RECORD_IS_UNREPORTED : 0) |
            (record->lacks_result ? RECORD_LACKS_RESULT : 0) | (record->outlived_ms != 0 ? RECORD_HAS_OUTLIVED : 0) |
            (record->is_in_doubt ? RECORD_IS_IN_DOUBT : 0) | (record->is_paused_later ? RECORD_PAUSED_LATER : 0) |
-           (unsigned)record->ttl_refusal << RECORD_TTL_SHIFT;
+           (unsigned)record->ttl_refusal << RECORD_TTL_SHIFT | (record->has_host_pause ? RECORD_HOST_PAUSE : 0);
 }
 
 static void pack_record(struct packing *out, struct firing_image *record)
@@ -324,6 +325,7 @@ static void unpack_record(struct packed *in, struct firing_image *record)
                                     .lacks_result = (flags & RECORD_LACKS_RESULT) != 0,
                                     .is_in_doubt = (flags & RECORD_IS_IN_DOUBT) != 0,
                                     .is_paused_later = (flags & RECORD_PAUSED_LATER) != 0,
+                                    .has_host_pause = (flags & RECORD_HOST_PAUSE) != 0,
                                     .ttl_refusal = (enum ttl_refusal)(flags >> RECORD_TTL_SHIFT & 3u),
                                     .has_exit_code = (flags & RECORD_HAS_EXIT_CODE) != 0};
     record->planned_s = take_signed(in);

@@ -150,8 +150,8 @@ static bool can_merge(const struct schedule_draft *draft, size_t position, const
 {
     const struct firing_image *record = &draft->firings[position];
     return record->state == FIRING_MISSED && record->reason == miss->reason && record->is_excused == miss->is_excused &&
-           record->trigger == 0 && !record->is_ahead && !record->is_unplanned && !record->is_claimed &&
-           record->planned_s < draft->image.timetable.next_s;
+           firing_is_host_paused(record) == firing_is_host_paused(miss) && record->trigger == 0 && !record->is_ahead &&
+           !record->is_unplanned && !record->is_claimed && record->planned_s < draft->image.timetable.next_s;
 }
 
 void ledger_collapse(struct schedule_draft *draft, size_t position)

@@ -18,6 +18,11 @@ static inline bool firing_is_closed(const struct firing_image *record)
     return record->state != FIRING_OPEN && record->state != FIRING_RUNNING;
 }
 
+static inline bool firing_is_host_paused(const struct firing_image *record)
+{
+    return record->reason == FIRING_REASON_FROZEN && record->has_host_pause;
+}
+
 static inline bool firing_is_range(const struct firing_image *record)
 {
     return record->first_s != record->planned_s;

@@ -127,6 +127,15 @@ static bool has_joined_since(const struct schedule_draft *draft, const struct ev
     return image->rolling.participation != PARTICIPATION_NONE && is_new;
 }
 
+/* `record` may be NULL. */
+static bool is_omitted_for_pause(const struct firing_image *record, const struct verdict_query *query)
+{
+    if (!query->omits_paused_host || (record != NULL && (record->attempts > 0 || record->is_forced))) {
+        return false;
+    }
+    return query->has_host_pause || (record != NULL && firing_is_host_paused(record));
+}
+
 enum parent_verdict verdict_on_firing(struct schedule_draft *draft, const struct verdict_query *query)
 {
     const struct schedule_image *image = &draft->image;
@@ -139,7 +148,10 @@ enum parent_verdict verdict_on_firing(struct schedule_draft *draft, const struct
     uint64_t trigger = found.record != NULL ? found.record->trigger : 0;
     bool is_running =
         verdict == PARENT_DRAINED ? image->n_grants > 0 : firing_holds_lock(draft, query->instant_s, trigger);
-    return is_running ? PARENT_PENDING : verdict;
+    if (is_running) {
+        return PARENT_PENDING;
+    }
+    return verdict < PARENT_SUCCEEDED && is_omitted_for_pause(found.record, query) ? PARENT_DRAINED : verdict;
 }
 
 uint64_t verdict_newest_trigger(struct schedule_draft *draft, int64_t since_s)

@@ -21,6 +21,10 @@ struct verdict_query {
     /* Chooses the deciding trigger if `instant_s` is 0. True: the parent's last trigger before the child's trigger
      * decides, if there is one. In all other cases, the parent's newest trigger decides. */
     bool prefers_earlier_trigger;
+    /* A participant that has not tried the firing need not run it (PARENT_DRAINED) if its host has a pause of its own,
+     * or if the record shows such a pause. A forced trigger must run all the same. */
+    bool omits_paused_host;
+    bool has_host_pause;
 };
 
 /* Returns the verdict on the parent's firing under feature version 5, which ignores the child's trigger. The firing

@@ -5,6 +5,7 @@
 #include "core/status/holds.h"
 #include "core/status/parts.h"
 #include "core/store/draft.h"
+#include "core/store/freezes.h"
 #include "core/store/job.h"
 #include "core/store/slab.h"
 
@@ -70,20 +71,35 @@ static struct pending_run job_find_pending_run(struct lock_table *table, struct 
     return pending;
 }
 
-/* Returns a paused participant that still has to succeed, among at most STEP_SCHEDULES, or NULL. Without `has_round`,
- * the job needs a new round, and so all of its undrained hosts. */
-static const struct pool_entry *job_find_paused_participant(const struct lock_table *table,
-                                                            const struct blocking_parent *job)
+/* Whether a child goes on without this participant, provided that another one succeeds. */
+static bool participant_is_left_out(struct lock_table *table, const struct pool_entry *participant)
 {
+    if (!freezes_pause_host(table, participant->id, participant->job, NULL)) {
+        return false;
+    }
+    schedule_unpack(table_schedule_at(table, participant->slot), &table->other);
+    return !participant_has_failed(&table->other.image);
+}
+
+/* Returns a paused participant that still has to succeed, among at most STEP_SCHEDULES, or NULL. Without `has_round`,
+ * the job needs a new round, and so all of its undrained hosts that are not left out. */
+static const struct pool_entry *job_find_paused_participant(struct lock_table *table, const struct blocking_parent *job)
+{
+    const struct pool_entry *left_out = NULL;
+    bool has_other_host = false;
     struct pool_cursor at = pool_seek(table, (struct pool){POOL_PROGRESS, job->id, .key = 1}, 0);
     const struct pool_mark *mark;
     for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
         bool is_done = job->has_round && mark->value % PARENT_VERDICTS >= PARENT_SUCCEEDED;
-        if (!is_done && !mark->entry->is_drained && freezes_find_over(table, mark->entry->id) != NULL) {
+        if (is_done || mark->entry->is_drained || freezes_find_over(table, mark->entry->id) == NULL) {
+            has_other_host |= !mark->entry->is_drained;
+        } else if (!participant_is_left_out(table, mark->entry)) {
             return mark->entry;
+        } else if (left_out == NULL) {
+            left_out = mark->entry;
         }
     }
-    return NULL;
+    return has_other_host ? NULL : left_out;
 }
 
 /* Sets `job->hold` and `job->held_host`. A hold on a single host is ignored while the job is running. */

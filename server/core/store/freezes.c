@@ -112,7 +112,9 @@ static const struct table_freeze *later_of(const struct lock_table *table, const
     return is_later ? narrower : wider;
 }
 
-static const struct table_freeze *find_over_id(const struct lock_table *table, struct slice schedule_id)
+/* Ignores the scopes that have fewer than `least_len` bytes before their '*'. */
+static const struct table_freeze *find_over_id(const struct lock_table *table, struct slice schedule_id,
+                                               size_t least_len)
 {
     const struct table_freezes *freezes = &table->freezes;
     const struct table_freeze *last = NULL;
@@ -122,7 +124,7 @@ static const struct table_freeze *find_over_id(const struct lock_table *table, s
     }
     for (size_t len = 0; len < LIMIT_NAME_BYTES && len <= schedule_id.len; len++) {
         scope[len] = '*';
-        if (freezes->prefixes[len] > 0) {
+        if (len >= least_len && freezes->prefixes[len] > 0) {
             last = later_of(table, last, freezes_find(table, (struct slice){.base = scope, .len = len + 1}));
         }
         if (len < schedule_id.len) {
@@ -144,10 +146,21 @@ const struct table_freeze *freezes_find_of_restore(const struct lock_table *tabl
 
 const struct table_freeze *freezes_find_over(const struct lock_table *table, struct slice schedule_id)
 {
-    const struct table_freeze *own = find_over_id(table, schedule_id);
+    const struct table_freeze *own = find_over_id(table, schedule_id, 0);
     const struct pool_entry *entry =
         own == NULL && table->freezes.by_scope.count > 0 ? pools_find(table, schedule_id) : NULL;
-    return entry == NULL ? own : find_over_id(table, entry->job);
+    return entry == NULL ? own : find_over_id(table, entry->job, 0);
+}
+
+bool freezes_pause_host(const struct lock_table *table, struct slice schedule_id, struct slice job,
+                        const struct planned_pause *planned)
+{
+    if (table->numbers.rules_version < RULES_VERSION_PAUSED_HOSTS || !slice_is_present(job)) {
+        return false;
+    }
+    size_t least_len = job.len + 2; /* JOB@ and the first byte of the host */
+    bool is_planned = planned != NULL && planned->scope.len >= least_len && planned->scope.base[least_len - 1] != '*';
+    return is_planned || find_over_id(table, schedule_id, least_len) != NULL;
 }
 
 /* ---- one freeze ---- */

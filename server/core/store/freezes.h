@@ -14,6 +14,11 @@ struct table_freeze *freezes_find(const struct lock_table *table, struct slice s
  * is JOB@HOST of a rolling job, the search is repeated for JOB. Among several matches, the result is the freeze that
  * ends last, and in a tie the freeze with the widest scope. */
 const struct table_freeze *freezes_find_over(const struct lock_table *table, struct slice schedule_id);
+/* Whether the participant `schedule_id` of `job` has a pause of its own: one whose scope, unlike JOB or JOB@*, names
+ * its host or the beginning of that name. `planned` is a planned pause that covers the participant and counts too, or
+ * NULL. Always false before feature version 12, or if `job` is absent. */
+bool freezes_pause_host(const struct lock_table *table, struct slice schedule_id, struct slice job,
+                        const struct planned_pause *planned);
 /* Returns the freeze of "*" that a restore has set, or NULL if there is none. */
 const struct table_freeze *freezes_find_of_restore(const struct lock_table *table);
 /* Stores the freeze, replacing any with the same scope. */

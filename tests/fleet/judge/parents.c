@@ -20,7 +20,8 @@ const struct firing *parent_find_firing(const struct history *history, int paren
     return NULL;
 }
 
-/* A rolling parent has succeeded when all its hosts have, apart from drained ones, and at least one has. */
+/* A rolling parent has succeeded when all its hosts have, apart from drained and paused ones, and at least one has. A
+ * trigger may be forced, and then needs its paused hosts too. */
 static struct spans firing_find_success(const struct history *history, const struct firing *firing)
 {
     struct arena *arena = history->arena;
@@ -30,7 +31,10 @@ static struct spans firing_find_success(const struct history *history, const str
         const struct turn *turn = &firing->turns[i];
         struct spans done = spans_make(arena, time_max(turn->recorded_ms, turn->unlocked_ms), NEVER);
         if (firing->spec->is_rolling && turn->attempts == 0) {
-            done = history->hosts[i].drained.surely;
+            const struct job *job = &history->jobs[firing->job];
+            struct spans paused = spans_subtract(arena, job->members[i].paused.surely, job->paused.possibly);
+            done = spans_unite(arena, history->hosts[i].drained.surely,
+                               firing->id.trigger == 0 ? paused : (struct spans){0});
         }
         if (turn->is_possible) {
             success = spans_intersect(arena, success, done);
@@ -95,6 +99,24 @@ static bool firing_is_ended_by_pause(const struct history *history, const struct
     return job_has_hold(history, firing->job, HOLD_PAUSE, (struct span){firing->due_ms, until_ms});
 }
 
+/* Whether a round has gone on without the hosts that were paused at `at_ms`, and has succeeded on another host in time
+ * for `child`. A pause of the whole job stops the round. `firing` may be NULL. */
+static bool round_outruns_pause(const struct history *history, const struct firing *firing, const struct firing *child,
+                                int64_t at_ms)
+{
+    if (firing == NULL || !firing->spec->is_rolling ||
+        spans_touch(history->jobs[firing->job].paused.possibly, at_ms - EDGE_MS, at_ms + EDGE_MS)) {
+        return false;
+    }
+    for (int i = 0; i < MACHINES_MAX; i++) {
+        if (firing->turns[i].recorded_ms < firing_find_last_start(child) &&
+            !turn_is_left_out(history, firing, i, at_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Whether a host was still waiting out a pause of the firing when it became too late to start the firing or `child`.
  * Excuse: parent-in-pause. */
 static bool firing_waits_in_pause(const struct history *history, const struct firing *firing,
@@ -106,7 +128,7 @@ static bool firing_waits_in_pause(const struct history *history, const struct fi
         if (turn_has_machine(history, firing, turn, i) && firing->turns[turn].granted_ms > at_ms &&
             firing_find_patience(history, firing, i) > at_ms &&
             spans_touch(history->jobs[firing->job].holds[i][HOLD_PAUSE], at_ms - EDGE_MS, at_ms + EDGE_MS)) {
-            return true;
+            return !round_outruns_pause(history, firing, child, at_ms);
         }
     }
     return false;
@@ -120,7 +142,8 @@ static bool ancestors_excuse_loss(const struct history *history, const struct fi
     for (int i = 0; i < child->spec->parent_count; i++) {
         int parent = child->spec->parents[i];
         const struct firing *firing = parent_find_firing(history, parent, child);
-        if (job_has_hold(history, parent, HOLD_PAUSE, due) ||
+        if ((job_has_hold(history, parent, HOLD_PAUSE, due) &&
+             !round_outruns_pause(history, firing, child, due.from_ms)) ||
             (firing == NULL && !job_is_yet_to_fire(history, parent, due.to_ms))) {
             return true;
         }

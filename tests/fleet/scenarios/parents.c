@@ -116,6 +116,94 @@ SCENARIO(a_later_pause_of_the_child_does_not_excuse_its_wait_for_a_parent)
     expect_int(baton("status diff")->exit_code, 1);
 }
 
+/* Starts the rolling job `compact` on the hosts a and b, and `report` after it. a is the canary. */
+static struct agent *start_round_and_child(const char *parent_keys, const char *child_keys)
+{
+    const char *yaml = "jobs: [{job: compact, " NIGHTLY ", hosts: each, stage: %d, shell: compact, %s},\n"
+                       "  {job: report, after: compact, shell: work 1m, %s}]";
+    program_install(EVERY_HOST, "compact", 5 * MINUTE_MS, 0);
+    agent_start("a", format(yaml, 1, parent_keys, child_keys));
+    return agent_start("b", format(yaml, 2, parent_keys, child_keys));
+}
+
+SCENARIO(a_child_goes_on_without_a_paused_host_every_night)
+{
+    start_round_and_child("window: 2h", "window: 1h");
+    baton_ok("pause compact@b --for 7d");
+    advance_to("03:10+1d");
+    expect_runs("compact@a 03:00 on a at 03:00", "report 03:00 on any at 03:05..03:05:10",
+                "compact@a 03:00+1d on a at 03:00+1d", "report 03:00+1d on any at 03:05+1d..03:05:10+1d");
+    expect_int(baton("status")->exit_code, 0);
+}
+
+SCENARIO(a_child_goes_on_without_a_canary_whose_pause_has_ended_since)
+{
+    start_round_and_child("", "cron: '0 4 * * *'");
+    baton_ok("pause compact@a --for 20m");
+    advance_to("04:05");
+    expect_runs("compact@b 03:00 on b at 03:00..03:00:10", "report 04:00 on any at 04:00");
+}
+
+SCENARIO(a_child_goes_on_once_the_absent_host_that_it_waits_for_is_paused)
+{
+    agent_stop(start_round_and_child("on_error: continue", "window: 1h"));
+    advance_to("03:20");
+    pause_job("compact@b");
+    advance_to("03:25");
+    expect_runs("compact@a 03:00 on a at 03:00", "report 03:00 on a at 03:20..03:21");
+}
+
+SCENARIO(a_pause_does_not_excuse_a_host_that_has_failed)
+{
+    start_round_and_child("on_error: continue", "window: 1h");
+    program_install("b", "compact", MINUTE_MS, 1);
+    advance_to("03:10");
+    pause_job("compact@b");
+    advance_to("04:05");
+    expect_firing("report", "03:00", "{'state': 'missed', 'reason': 'dependency'}");
+    expect_contains(output_of(baton("status report")), "compact@b is paused");
+}
+
+SCENARIO(status_does_not_blame_a_paused_host_for_the_wait_of_a_child)
+{
+    start_round_and_child("on_error: continue", "window: 1h");
+    program_install("b", "compact", MINUTE_MS, 1);
+    pause_job("compact@a");
+    advance_to("04:05");
+    expect_firing("report", "03:00", "{'state': 'missed', 'reason': 'dependency'}");
+    expect_lacks(output_of(baton("status report")), "is paused");
+}
+
+SCENARIO(a_pause_of_the_whole_job_in_mid_round_holds_the_child_back_after_it_has_ended)
+{
+    start_round_and_child("window: 20m", "window: 1h");
+    advance_to("03:02");
+    baton_ok("pause compact --for 30m");
+    advance_to("04:05");
+    expect_runs("compact@a 03:00 on a at 03:00");
+}
+
+SCENARIO(a_pause_of_the_whole_job_holds_the_child_back_although_the_last_host_is_paused_anyway)
+{
+    start_round_and_child("", "window: 1h");
+    pause_job("compact@b");
+    advance_to("03:02");
+    baton_ok("pause compact --for 30m");
+    advance_to("03:40");
+    expect_runs("compact@a 03:00 on a at 03:00", "report 03:00 on any at 03:32..03:33");
+}
+
+SCENARIO(a_child_is_skipped_without_an_alert_if_every_host_is_paused)
+{
+    start_round_and_child("", "window: 1h");
+    pause_job("compact@a");
+    pause_job("compact@b");
+    advance_to("04:05");
+    expect_no_runs();
+    expect_firing("report", "03:00", "{'state': 'missed', 'reason': 'frozen'}");
+    expect_int(baton("status")->exit_code, 0);
+}
+
 SCENARIO(a_retry_does_not_wait_for_a_parent_that_its_own_halt_blocks)
 {
     const char *yaml =

@@ -63,3 +63,23 @@ SCENARIO(an_outage_is_not_added_to_an_acknowledgement)
     advance_to("04:06");
     expect_int(baton("status")->exit_code, 1);
 }
+
+/* a is cut off during the pause, so it asks for the firing afterwards, when `other` has the group's slot. */
+SCENARIO(a_late_refusal_does_not_bring_back_a_firing_that_a_pause_has_skipped)
+{
+    const char *yaml = "jobs: [{job: backup, " NIGHTLY ", group: db, shell: work 1m}]";
+    const struct agent *late = agent_start("a", yaml);
+    baton_ok("pause backup --for 10m");
+    host("a")->is_cut_off = true;
+    json_int_t token = peer_acquire("other", "'constraints': {'group': 'db'}");
+    advance_to("03:15");
+    host("a")->is_cut_off = false;
+    advance_to("03:20");
+    expect_contains(log_of(late), "reason=group_full");
+    agent_stop(late);
+    peer_release("other", token, "succeeded");
+    agent_start("b", yaml);
+    advance_to("03:30");
+    expect_no_runs();
+    expect_firing("backup", "03:00", "{'pending_reason': 'frozen'}");
+}

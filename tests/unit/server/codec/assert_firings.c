@@ -73,6 +73,7 @@ static void assert_firing_equal(const struct firing_image *a, const struct firin
     SAME(is_in_doubt);
     SAME(is_paused_later);
     SAME(ttl_refusal);
+    SAME(has_host_pause);
     SAME(was_missed);
     SAME(has_exit_code);
     SAME(exit_code);

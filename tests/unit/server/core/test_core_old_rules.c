@@ -109,6 +109,27 @@ static void version_9_blames_a_pause_that_ended_during_a_drain(void **state)
     expect_change(pause_briefly_during_a_drain, RULES_VERSION_ENDED_PAUSES, "frozen", "drained");
 }
 
+static enum firing_reason request_a_firing_late_that_a_pause_has_skipped(void)
+{
+    const struct declaration declaration = {
+        .definition = every(HOURLY), .has_expected_every = true, .info.last_request_within_ms = MINUTE_MS};
+    expect_code(firings_put(&f, "h1", declaration), OUTCOME_DONE);
+    expect_code(fixture_put_freeze(&f, "job", HOUR_MS), OUTCOME_DONE);
+    firings_tick_at(&f, 1);
+    firings_at(&f, 300);
+    expect_code(fixture_delete_freeze(&f, "job"), OUTCOME_DONE);
+    const struct occurrence_key key = {.is_instant = true, .instant.seconds = T0_S};
+    (void)table_open_draft(f.table, slice_of("job"));
+    (void)firing_note_refusal(f.table, &(struct firing_request){.key = &key}, FIRING_REASON_HALTED);
+    return f.table->draft.firings[0].reason;
+}
+
+static void version_11_forgets_that_a_pause_has_skipped_a_firing(void **state)
+{
+    (void)state;
+    expect_change(request_a_firing_late_that_a_pause_has_skipped, RULES_VERSION_KEPT_PAUSES, "halted", "frozen");
+}
+
 /* ---- reboots ---- */
 
 /* h1 runs "job", and reboots from 10 s to 100 s. That is early in the window of the firing at 0. Returns the final
@@ -228,6 +249,7 @@ int main(void)
         cmocka_unit_test(version_8_blames_an_outage_for_a_firing_that_no_host_would_run),
         cmocka_unit_test(version_9_counts_a_lost_firing_as_paused),
         cmocka_unit_test(version_9_blames_a_pause_that_ended_during_a_drain),
+        cmocka_unit_test(version_11_forgets_that_a_pause_has_skipped_a_firing),
         cmocka_unit_test(version_7_excuses_a_miss_that_a_fault_explains),
         cmocka_unit_test(version_8_excuses_a_firing_that_min_hold_refuses),
         cmocka_unit_test(version_9_excuses_a_firing_that_an_earlier_run_blocks),

@@ -125,9 +125,10 @@ static void the_pause_of_a_drained_host_does_not_hold_a_parent(void **state)
     struct fixture f;
     open_rolling(&f, false);
     expect_code(fixture_put_freeze(&f, "job@h1", HOUR_MS), OUTCOME_DONE);
+    expect_code(fixture_put_freeze(&f, "job@h2", HOUR_MS), OUTCOME_DONE);
     expect_text(find_job(&f).hold.scope, "job@h1");
     drain(&f, "h1");
-    expect_text(find_job(&f).hold.scope, NULL);
+    expect_text(find_job(&f).hold.scope, "job@h2");
     fixture_close(&f);
 }
 
@@ -138,9 +139,12 @@ static void the_pause_of_one_host_does_not_hold_a_running_parent(void **state)
     open_rolling(&f, false);
     tick_all_at(&f, 0);
     expect_code(fixture_put_freeze(&f, "job@h2", HOUR_MS), OUTCOME_DONE);
-    expect_text(find_job(&f).held_host, "h2");
     expect_code(member_ask(&f, "h1", FIRING_REASON_NONE), OUTCOME_DONE);
+    uint64_t token = f.outcome.grant.token;
+    drain(&f, "h1");
     expect_text(find_job(&f).held_host, NULL);
+    expect_code(fixture_release(&f, "job@h1", token, RUN_FAILED), OUTCOME_DONE);
+    expect_text(find_job(&f).held_host, "h2");
     fixture_close(&f);
 }
 
@@ -173,6 +177,8 @@ static void the_searches_for_a_waiting_and_a_paused_host_are_bounded(void **stat
         trigger(&f, "job@h1");
         assert_int_equal(find_job(&f).pending.is_waiting, n < STEP_SCHEDULES);
         tick_all_at(&f, 0);
+        expect_code(member_ask(&f, "h1", FIRING_REASON_NONE), OUTCOME_DONE);
+        expect_code(fixture_release(&f, "job@h1", f.outcome.grant.token, RUN_FAILED), OUTCOME_DONE);
         expect_code(fixture_put_freeze(&f, "job@h1", HOUR_MS), OUTCOME_DONE);
         expect_text(find_job(&f).held_host, n < STEP_SCHEDULES ? "h1" : NULL);
         fixture_close(&f);
