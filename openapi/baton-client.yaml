@@ -9936,7 +9936,7 @@ components:
           type: string
         options:
           description: 'The subcommand''s options, such as `remaining` or `firing`, and its other arguments: `token` of `revoke`, `group`
-            of `group get`, and `node` of `member rm` and `start node`.'
+            of `group get`, and `node` of `member rm` and `start node`. Send a trigger''s `seen` as `seen_token`.'
           type: array
           items:
             $ref: '#/components/schemas/AdvisedOption'

@@ -2603,11 +2603,11 @@ paths:
                         since: "2026-03-01T02:04:10.000Z"
                         jobs: [nightly-backup]
                         hosts: [db-1]
-                        next: ["baton trigger nightly-backup --firing 2026-03-01T02:00:00Z"]
+                        next: ["baton trigger nightly-backup --firing 2026-03-01T02:00:00Z --seen 41"]
                         acknowledged: false
                         host: db-1
                         alert_after_ms: 0
-                        actions: [{verb: trigger, job: nightly-backup, options: [{name: firing, value: "2026-03-01T02:00:00Z"}]}]
+                        actions: [{verb: trigger, job: nightly-backup, options: [{name: firing, value: "2026-03-01T02:00:00Z"}, {name: seen, value: "41"}]}]
                     notes: []
                     member_health: {listed: [n1, n2, n3], missing: []}
                     quiet_since: {jobs: "2026-03-01T02:04:11.000Z", hosts: null}
@@ -7672,7 +7672,7 @@ components:
         options:
           description: >-
             The subcommand's options, such as `remaining` or `firing`, and its other arguments: `token` of `revoke`, `group` of
-            `group get`, and `node` of `member rm` and `start node`.
+            `group get`, and `node` of `member rm` and `start node`. Send a trigger's `seen` as `seen_token`.
           type: array
           maxItems: 32
           items:

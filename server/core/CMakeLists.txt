@@ -101,6 +101,7 @@ baton_room(core
         status/scan.c
         status/script_mistakes.c
         status/script_overrun.c
+        status/seen_token.c
         status/state.c
         status/unasked.c
         store/actions.c

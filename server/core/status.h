@@ -81,7 +81,6 @@ struct pending_run {
     bool is_running;              /* a firing is running, and no newer firing has ended */
     bool is_waiting;              /* a host is expected to request an open firing */
     struct waiting_firing firing; /* the newest such open firing; zero unless `is_waiting` */
-    bool may_be_waiting;          /* a next attempt is late without a known reason, and may or may not come */
 };
 
 /* What has become of the last trigger that followed a problem. See retry_state_of in status/retry.c. */
@@ -92,6 +91,7 @@ enum retry_state { RETRY_NONE, RETRY_WAITING, RETRY_RUNNING, RETRY_SKIPPED };
 struct retry_facts {
     enum retry_state state;
     struct pending_run pending;
+    uint64_t seen_token;  /* for a trigger of this schedule (status/seen_token.c) */
     bool has_open_firing; /* a firing is open, and an acquire for `@firing` would get it */
     /* The name of the newest open firing, which may be a rerun; empty: none is open. */
     char open_firing[FIRING_NAME_BYTES];
@@ -119,6 +119,7 @@ struct blocking_parent {
     bool has_round;       /* the job is rolling, and `--remaining` would continue the round that the child needs */
     bool may_still_run;   /* see job_may_still_run */
     struct pending_run pending;
+    uint64_t seen_token;
     struct freeze_view hold; /* the drain or else the pause that keeps the job from succeeding */
     struct slice held_host;  /* the host that `hold` is about; absent: the whole job is paused */
 };
@@ -183,7 +184,6 @@ struct job_firing {
     struct slice host; /* set only in the list of a rolling job's recent firings */
     bool is_run;
     bool is_open;            /* for a problem: the ledger has not yet closed this firing, or a rerun of it */
-    bool is_awaited;         /* for a problem: the job could not start, and agents are trying again */
     bool has_expired;        /* for a run: its lock expired */
     bool is_unreturned;      /* for a problem: its lock expired during a reboot */
     bool may_still_run;      /* for a problem: the last script has lost its lock, and has not reported since */
@@ -342,6 +342,8 @@ struct job_status {
     bool is_participant;       /* the id is JOB@HOST */
     bool is_caused_by_plain;   /* the job is rolling, but its state comes from a host that uses plain JOB */
     bool has_agent;            /* an agent would run a trigger */
+    bool lacks_seen_triggers;  /* the cluster's feature version is too old for `trigger --seen` */
+    uint64_t seen_token;       /* for a trigger of the whole job; set only if the job is failing or halted */
     enum run_naming naming;
     /* In the state `no_host`, the host to name as the reason: one that is down and not drained, or else one that is up
      * but drained. Zeroed if neither is found. */

@@ -1,6 +1,7 @@
 #include "problems/advice.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "base/shell.h"
 #include "core/model/instant.h"
@@ -54,6 +55,8 @@ void advised_action_visit_options(const struct advised_action *action,
     if (action->firing_s != 0) {
         instant_render(action->firing_s, firing);
     }
+    char seen[24];
+    (void)snprintf(seen, sizeof seen, "%" PRIu64, action->seen_token);
     const struct {
         const char *name;
         bool is_set;
@@ -69,6 +72,7 @@ void advised_action_visit_options(const struct advised_action *action,
         {"force", action->force, {0}},
         {"timetable", action->timetable, {0}},
         {"purge", action->purge, {0}},
+        {"seen", action->has_seen, slice_of(seen)},
     };
     for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
         if (options[i].is_set) {

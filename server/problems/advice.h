@@ -50,6 +50,8 @@ struct advised_action {
     struct slice prefix;
     struct slice reason;
     int64_t firing_s;
+    bool has_seen;
+    uint64_t seen_token; /* `--seen`, which may be 0 */
     bool all, remaining, halt, force, timetable, purge;
 };
 

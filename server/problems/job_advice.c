@@ -45,7 +45,8 @@ static struct trigger_target find_target(const struct job_status *job)
 {
     if (advice_is_about_parent(job)) {
         const struct blocking_parent *parent = &job->cause.parent;
-        return (struct trigger_target){parent->id, .pending = parent->pending, .may_still_run = parent->may_still_run};
+        return (struct trigger_target){parent->id, .pending = parent->pending, .seen_token = parent->seen_token,
+                                       .may_still_run = parent->may_still_run};
     }
     const struct retry_facts *host = job_find_blocking_host(job);
     const struct retry_facts *retry = host != NULL ? host : &job->cause.retry;
@@ -54,16 +55,16 @@ static struct trigger_target find_target(const struct job_status *job)
     struct trigger_target target = {subject.job,
                                     subject.host,
                                     retry->pending,
+                                    .seen_token = retry->seen_token,
                                     .has_agent = host != NULL || job->has_agent,
                                     .is_away = retry->is_away,
                                     .was_skipped = retry->state == RETRY_SKIPPED};
     target.pending.is_running |= host != NULL ? retry->state == RETRY_RUNNING : job_is_being_retried(job);
     if (!target.has_agent) { /* nobody takes a waiting firing by itself */
-        target.pending.is_waiting = target.pending.may_be_waiting = false;
+        target.pending.is_waiting = false;
         target.has_open_firing = retry->has_open_firing && job_needs_script(job);
     }
     if (retry == &job->cause.retry && (job->cause.kind == CAUSE_LAST_PROBLEM || job->cause.kind == CAUSE_HALT)) {
-        target.is_start_retried = job->history.problem.is_awaited && job->has_agent;
         target.may_still_run = job->history.problem.may_still_run && !job->history.problem.is_unreturned;
         target.is_result_unknown = job->history.problem.view.is_result_unknown;
     }
@@ -76,7 +77,11 @@ struct advice job_advice(const struct job_status *job)
     const struct rule *rule = rule_find(job);
     if (rule != NULL) {
         rule->advise(&advice, job);
-        const struct trigger_target target = find_target(job);
+        struct trigger_target target = find_target(job);
+        target.lacks_seen_triggers = job->lacks_seen_triggers;
+        if (slice_equal(advice.action.job, job->id) && !slice_is_present(advice.action.host)) {
+            target.seen_token = job->seen_token; /* the trigger is for all hosts, not only the one that has failed */
+        }
         trigger_filter(&target, &advice);
     }
     const struct hold hold = job_find_hold(job);

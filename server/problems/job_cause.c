@@ -431,7 +431,7 @@ static void describe_retry(const struct job_status *job, struct buffer *text)
         buffer_printf(text, " A retry was skipped by skip_if.");
     } else if (!retry->is_away && job_is_being_retried(job)) {
         buffer_printf(text, " A retry is running.");
-    } else if (job_next_attempt(job) == NEXT_ATTEMPT_LATE || retry->pending.may_be_waiting) {
+    } else if (job_next_attempt(job) == NEXT_ATTEMPT_LATE) {
         buffer_printf(text, " No retry started in time, but one may still follow.");
     }
 }

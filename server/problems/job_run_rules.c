@@ -74,7 +74,7 @@ bool job_waits_for_parent(const struct job_status *job)
 {
     const struct pending_run *pending = &job->cause.retry.pending;
     return slice_is_present(job->cause.parent.id) && !next_run_is_retry_of_failed_host(job) &&
-           (pending->is_waiting || (!pending->is_running && !pending->may_be_waiting));
+           (pending->is_waiting || !pending->is_running);
 }
 
 static void advise_for_parent(struct advice *advice, const struct job_status *job)

@@ -7,12 +7,10 @@ static const char *purpose_of_risky_trigger(const struct trigger_target *target)
         bool applies;
         const char *purpose;
     } risks[] = {
-        {target->is_start_retried, "If it has not started a minute after the repair, at the risk of a second run"},
         {target->pending.is_waiting, "A run is already waiting to start. To run the job a second time"},
         {target->pending.is_running, "A run is already under way. To run the job a second time"},
         {target->may_still_run, "Once the script has ended, if its work is not done"},
         {target->was_skipped, "Once skip_if lets it run"},
-        {target->pending.may_be_waiting, "If no host still waits to retry it, at the risk of a second run"},
         {target->is_result_unknown && !target->has_agent,
          "If it did not run, to open a firing that you then run by hand"},
         {target->is_result_unknown, "If it did not run, or may run twice"},
@@ -37,6 +35,18 @@ static struct advised_action look_at(const struct trigger_target *target, bool i
     return (struct advised_action){ADVISE_HISTORY, .job = target->job, .host = target->host};
 }
 
+/* Without `--seen`, only the operator can tell whether the job still needs the trigger. */
+static void make_conditional(const struct trigger_target *target, struct advice *advice)
+{
+    if (target->lacks_seen_triggers) {
+        advice_set_alternative(advice, "If the job has not run since, and no host waits to run it", advice->action);
+        advice_set(advice, (struct advised_action){ADVISE_HISTORY, .job = target->job, .host = advice->action.host});
+    } else {
+        advice->action.has_seen = true;
+        advice->action.seen_token = target->seen_token;
+    }
+}
+
 void trigger_filter(const struct trigger_target *target, struct advice *advice)
 {
     if (!advice->has_action || advice->action.verb != ADVISE_TRIGGER) {
@@ -46,6 +56,8 @@ void trigger_filter(const struct trigger_target *target, struct advice *advice)
     if (purpose == NULL) {
         if (target->has_open_firing) {
             advice_set(advice, (struct advised_action){ADVISE_FIRINGS, .job = target->job});
+        } else {
+            make_conditional(target, advice);
         }
         return;
     }

@@ -29,6 +29,7 @@ VOLATILE = [
     (r"(?s)cluster \S+: degraded\s+stalled_loop: .*?Next: baton cluster|; cluster (ok|degraded)", ""),
     (r'(?s)"?stalled_loop: .*?CPU starvation\."?|\bREASONS\b|\s+-$', ""),
     (r'\b(leader|follower) +(ok|degraded) +\d+ +\d+|\bterm +\d+|\bmembers( +n\d)+|"status":"(ok|degraded)"', "<member>"),
+    (r"--seen \d+", "--seen <token>"),
     (r"\bweb-\d\b", "<racer>"),
     (r"\s+", ""),
 ]

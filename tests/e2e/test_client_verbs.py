@@ -92,7 +92,7 @@ def test_status_retries_only_the_failed_host() -> None:
     lock = ledger.granted(ask(node, job, "db-1", client.run("trigger", job)[1].split()[1]))
     ledger.release(node, lock, outcome="failed", exit_code=3, message="disk full")
     for name in (job, f"{job}@db-1"):
-        has(client.run("status", name)[1], f"next command\tbaton trigger {job}@db-1\n")
+        has(client.run("status", name)[1], f"next command\tbaton trigger {job}@db-1 --seen ")
 
 
 def test_a_round_is_finished_without_one_host() -> None:

@@ -93,7 +93,7 @@ def check_in_force(node: Node, part: str) -> None:
 
     for name, is_advised in (("scripted", True), ("named", False)):
         commands = status_of(node, f"{part}.{name}")["next_commands"]
-        equal(f"baton trigger {part}.{name}" in commands, is_advised, f"a trigger in {commands}")
+        equal(commands[0].startswith(f"baton trigger {part}.{name} --seen "), is_advised, f"a trigger in {commands}")
 
     name = f"{part}.for-a-week"
     refused(node.acquire(name), "frozen", **BY_OPS)

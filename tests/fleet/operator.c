@@ -22,7 +22,8 @@ static struct {
     struct command *queue;
     bool is_typing;
     bool has_changed; /* the newest step of advice did more than read */
-    int steps_left;   /* in this visit */
+    uint64_t newest_trigger;
+    int steps_left; /* in this visit */
 } operator;
 
 /* ---- what a command line means ---- */
@@ -133,7 +134,10 @@ static void command_exited(void *context, int status, const char *output)
     CHECK(WIFEXITED(status));
     action->exit_code = WEXITSTATUS(status);
     action->output = text_of(output);
-    action->trigger = opened != NULL ? strtoull(opened + strlen(trigger_prefix), NULL, 10) : 0;
+    /* If `--seen` opens nothing, the command shows an earlier firing instead. */
+    uint64_t shown = opened != NULL ? strtoull(opened + strlen(trigger_prefix), NULL, 10) : 0;
+    action->trigger = shown > operator.newest_trigger ? shown : 0;
+    operator.newest_trigger = action->trigger != 0 ? action->trigger : operator.newest_trigger;
     int64_t from_ms = action->from_ms != 0 ? action->from_ms : os_now_ms();
     action->until_ms = command->for_ms != 0 ? from_ms + command->for_ms : NEVER;
     record((struct journal_entry){.kind = ENTRY_ACTION, .action = action});
@@ -281,18 +285,6 @@ static bool unlisted_follow(const struct finding *finding)
     return true;
 }
 
-/* If a retry is still late minutes after the repair, the agent may have dropped it. So the operator triggers the job
- * instead of running the advised `baton history`. Excuse: decides-retry. */
-static bool late_retry_follow(const struct finding *finding)
-{
-    if (strstr(finding->next, "baton history") != finding->next ||
-        strstr(finding->cause, "No retry started in time") == NULL) {
-        return false;
-    }
-    operator_type("baton trigger %s", strrchr(finding->next, ' ') + 1);
-    return true;
-}
-
 /* Departs from "Next:" where it can't help. "Next:" assumes that the fault is repaired, but a retired host never is.
  * And a retry that skip_if has skipped must be triggered again. Returns whether the operator typed an alternative
  * command. Excuse: decides-skip, decides-without. */
@@ -303,7 +295,7 @@ static bool alternative_follow(const struct finding *finding)
         operator_type("baton trigger %s", strrchr(finding->next, ' ') + 1);
         return true;
     }
-    if (waiver_follow(finding) || unlisted_follow(finding) || late_retry_follow(finding)) {
+    if (waiver_follow(finding) || unlisted_follow(finding)) {
         return true;
     }
     const struct action *action = &command_parse(finding->next)->action;

@@ -62,6 +62,7 @@ const CASES = [
     ["trigger", { job: "j", firing: INSTANT }, "Rerun", `POST /schedules/j/trigger {"rerun_of":"${INSTANT}","remaining":false}`],
     ["trigger", { job: "j", remaining: null, wait: null }, "Rerun", 'POST /schedules/j/trigger {"remaining":true}'],
     ["trigger", { job: "j", force: null }, "Rerun", 'POST /schedules/j/trigger {"remaining":false,"force":true}'],
+    ["trigger", { job: "j", seen: "0" }, "Rerun", 'POST /schedules/j/trigger {"remaining":false,"seen_token":0}'],
     ["resume", { job: "j" }, "Resume", "DELETE /freezes/j {}"],
     ["resume", { job: "j", host: "h", halt: null }, "End the halt", "DELETE /schedules/j%40h/halt {}"],
     ["resume", { job: "j", without: "h" }, "Drain and resume", "PUT /hosts/h/drain {}", "DELETE /schedules/j/halt?holder=h {}"],

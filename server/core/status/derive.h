@@ -162,6 +162,11 @@ struct retry_facts retry_find_facts(struct derivation *derivation, struct slice 
 /* Finds out whether the schedule `id` is running or waiting to run. Leaves it in the draft, if it exists. */
 struct pending_run schedule_find_pending_run(struct derivation *derivation, struct slice id);
 
+/* ---- seen_token.c ---- */
+
+/* For a rolling job, the result covers all hosts. Overwrites `table->other`. */
+uint64_t job_find_seen_token(struct lock_table *table, struct slice id);
+
 /* ---- notes.c ---- */
 
 /* Adds the notes about the draft to `notes`, which may already hold those about other participants of the job. */

@@ -194,7 +194,6 @@ struct judged_firing {
     int64_t wall_ms; /* when the record got its verdict; for a range, when its last firing did */
     struct firing_view view;
     bool is_open;
-    bool is_awaited;
     enum next_attempt next_attempt;
 };
 
@@ -329,7 +328,6 @@ static struct judged_firing firing_judge(struct derivation *derivation, const st
         judged.wall_ms = unstartable_wall_ms(derivation, record, &judged.view);
         judged.view.record.state = FIRING_OPEN;
         judged.view.record.reason = FIRING_REASON_COULD_NOT_START;
-        judged.is_awaited = judged.wall_ms != 0 && firing_start_is_retried(derivation, record);
     } else if (!is_superseded && stage_command_fails(&derivation->table->draft, record) &&
                firing_lost_wall_ms(derivation, record) == 0) {
         judged.wall_ms = record->planned_s * 1000;
@@ -393,7 +391,6 @@ static void history_set_problem(struct job_history *history, const struct deriva
     const struct firing_image *record = &judged->view.record;
     history->problem_wall_ms = judged->wall_ms;
     history->problem.is_open = judged->is_open || ledger_has_open_rerun(draft, position);
-    history->problem.is_awaited = judged->is_awaited;
     history->problem.next_attempt = judged->next_attempt;
     history->problem.view = record->state == FIRING_OPEN ? judged->view : firing_view_of(draft, record);
     if (!derivation->is_brief && record->state == FIRING_MISSED && record->reason == FIRING_REASON_COULD_NOT_START) {

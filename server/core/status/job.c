@@ -2,6 +2,7 @@
  * parts (rolling_summary.c). */
 #include "core/store/job.h"
 #include "core/ledger/declarers.h"
+#include "core/model/feature_version.h"
 #include "core/model/instant.h"
 #include "core/status/holds.h"
 #include "core/status/parts.h"
@@ -380,6 +381,9 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
     if ((status->state == JOB_FAILING && !cause_is_double_runs(status->cause.kind)) || status->state == JOB_STUCK) {
         status->cause.retry = find_retry(&derivation, summary, status);
     }
+    bool may_need_trigger = status->state == JOB_FAILING || slice_is_present(status->halt.host);
+    status->seen_token = may_need_trigger ? job_find_seen_token(table, status->id) : 0;
+    status->lacks_seen_triggers = table->numbers.rules_version < RULES_VERSION_SEEN_TRIGGERS;
     status->absent_host = status->state == JOB_NO_HOST ? find_absent_host(table, summary) : (struct job_host){0};
     status->absent_host_drain =
         status->absent_host.is_drained ? host_find_drain(table, status->absent_host.name) : (struct freeze_view){0};

@@ -60,14 +60,11 @@ static struct pending_run job_find_pending_run(struct lock_table *table, struct 
         return schedule_find_pending_run(&derivation, job);
     }
     struct pending_run pending = {0};
-    bool may_be_waiting = false;
     struct pool_cursor at = pool_seek(table, pool_of(POOL_UNDRAINED, job), 0);
     const struct pool_mark *mark;
     for (size_t n = 0; !pending.is_waiting && n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
         pending = schedule_find_pending_run(&derivation, mark->entry->id);
-        may_be_waiting |= pending.may_be_waiting;
     }
-    pending.may_be_waiting = may_be_waiting;
     return pending;
 }
 
@@ -138,6 +135,7 @@ static struct blocking_parent parent_describe(struct lock_table *table, const st
     job.may_still_run = table_open_draft(table, id) != NULL && job_may_still_run(table);
     job.pending = job_find_pending_run(table, id, search->now);
     job.pending.is_running = job_holds_lock(table, id);
+    job.seen_token = job_find_seen_token(table, id);
     parent_find_hold(table, &job);
     return job;
 }
@@ -164,7 +162,7 @@ static int parent_rank(const struct blocking_parent *job)
     if (!slice_is_present(job->id)) {
         return 0;
     }
-    if (job->is_hidden || job->pending.is_running || job->pending.is_waiting || job->pending.may_be_waiting) {
+    if (job->is_hidden || job->pending.is_running || job->pending.is_waiting) {
         return job->has_problem ? 2 : 1;
     }
     return job->has_problem ? 4 : 3;

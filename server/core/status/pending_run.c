@@ -4,26 +4,6 @@
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 #include "core/store/draft.h"
-#include "core/store/group.h"
-#include "core/store/job.h"
-
-/* Whether other runs occupy all slots of the draft's job or of its group. */
-static bool draft_lacks_slot(const struct lock_table *table)
-{
-    const struct schedule_image *image = &table->draft.image;
-    const struct slice job = schedule_job(image);
-    const struct constraints in_force = job_constraints(table, job, &image->rolling.constraints);
-    struct policy policy;
-    bool has_policy_group =
-        job_policy(table, image->rolling.constraints.job, &policy) && slice_is_present(policy.group);
-    const struct slice name = has_policy_group ? policy.group : in_force.group;
-    const struct table_group *group = slice_is_present(name) ? groups_find(table, name) : NULL;
-    if (group != NULL && group->use->held >= group->slots) {
-        return true;
-    }
-    return schedule_has_job(image) ? job_count_grants(table, job) >= job_parallel(table, &in_force)
-                                   : image->n_grants > 0;
-}
 
 /* Whether a host can still be expected to request the lock for this firing. */
 static bool firing_is_expected(struct derivation *derivation, const struct firing_image *record)
@@ -39,9 +19,8 @@ static bool firing_is_expected(struct derivation *derivation, const struct firin
     if ((was_paused || record->reason == FIRING_REASON_COULD_NOT_START) && !schedule_has_job(&table->draft.image)) {
         return firing_start_is_retried(derivation, record);
     }
-    /* If a retry is late, the hosts may have given it up. It is still expected if a lack of slots or an absent host
-     * explains the delay. */
-    return firing_find_late_retry(derivation, record).since_wall_ms == 0 || draft_lacks_slot(table) ||
+    /* If a retry is late, the hosts may have given it up. It is still expected if an absent host explains the delay. */
+    return firing_find_late_retry(derivation, record).since_wall_ms == 0 ||
            participant_absent_agent(table, table->draft.image.id) != NULL;
 }
 
@@ -63,9 +42,6 @@ static struct pending_run draft_find_pending_run(struct derivation *derivation)
             pending.is_running |= !has_newer_result;
         } else if (!firing_is_expected(derivation, record)) {
             has_newer_result |= firing_lost_wall_ms(derivation, record) != 0;
-            /* A late retry may still come, even if its firing counts as lost: the host may be at its `limit` of running
-             * jobs, or its agent may restart. */
-            pending.may_be_waiting |= firing_find_late_retry(derivation, record).since_wall_ms != 0;
         } else if (!pending.is_waiting) {
             pending.is_waiting = true;
             pending.firing = (struct waiting_firing){

@@ -115,6 +115,7 @@ struct retry_facts retry_find_facts(struct derivation *derivation, struct slice 
     }
     const struct schedule_image *image = &table->draft.image;
     facts.pending = schedule_find_pending_run(derivation, id);
+    facts.seen_token = job_find_seen_token(table, id);
     facts.state = retry_state_of(&table->draft);
     facts.has_open_firing = schedule_has_open_firing(image);
     name_open_firing(image, facts.open_firing);

@@ -39,20 +39,23 @@ const schedulePath = (id) => `/schedules/${encodeURIComponent(id)}`;
 function trigger({ job, host, id, options }) {
     const remaining = "remaining" in options;
     const force = "force" in options;
+    const seen = "seen" in options ? Number(options.seen) : undefined;
     const hosts = remaining ? "the remaining hosts" : host;
     const send = triggerOnce(id);
     return confirmed({
         label: hosts ? `Rerun ${job} on ${hosts}` : `Rerun ${job}`,
         verb: "Rerun",
         text: [
-            "Triggers an extra firing now.",
+            seen === undefined ? "Triggers an extra firing now." : "Triggers an extra firing now, unless the job has succeeded, started or been triggered meanwhile.",
             remaining && "Only the hosts that have not succeeded in the newest round run it.",
             Boolean(hosts) && "If a failed host succeeds, the hosts that wait for it follow. Withdraw a bad update first.",
             "firing" in options && `It repeats the firing of ${moment(options.firing)}.`,
             "wait" in options && "Wait until it has succeeded before you take the next step.",
         ],
         warning: force && "The job runs although it is paused. First check why it was paused.",
-        send: ({ actor, reason }) => send({ actor: actor || null, reason: reason || null, rerun_of: options.firing, remaining, force: force || undefined }),
+        send: ({ actor, reason }) => send({
+            actor: actor || null, reason: reason || null, rerun_of: options.firing, remaining, force: force || undefined, seen_token: seen,
+        }),
     });
 }
 
@@ -159,7 +162,7 @@ const showDetails = ({ job }) => ({ label: `Show the details of ${job}`, href: j
  * @type {Record<string, [(action: Arguments) => Button | Link, ...string[]] | undefined>}
  */
 const VERBS = {
-    trigger: [trigger, "firing", "remaining", "force", "wait"],
+    trigger: [trigger, "firing", "remaining", "force", "wait", "seen"],
     resume: [resume, "halt", "without"],
     unfreeze: [unfreeze],
     revoke: [revoke, "token", "reason", "force"],

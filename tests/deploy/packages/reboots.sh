@@ -332,7 +332,7 @@ next_patches_no_other_host() {
     status_says 'Next: baton trigger patch@db-1' || return 1
     follow_next
     sleep 20
-    [ "$next" = 'baton trigger patch@db-1' ] && rebooted db-1 && each 'db-2 db-3' is_patched 3
+    [ "${next% *}" = 'baton trigger patch@db-1 --seen' ] && rebooted db-1 && each 'db-2 db-3' is_patched 3
 }
 
 round_goes_on_after_repair() {

@@ -5,7 +5,7 @@
 #include "scenario.h"
 
 #define REBOOTS "reboot_if: 'true', reboot_command: 'true', verify: is-up, verify_timeout: 5m"
-#define RETRY   "{'next_commands': ['baton trigger patch@a']}"
+#define RETRY   "{'next_commands': ['baton trigger patch@a --seen 0']}"
 #define GO_ON   "To go on without that host, so that the other hosts run the job: baton resume patch --without a"
 
 /* The canary `a` runs the command from 03:00 to 03:01. Other jobs share its hosts and its group. */
@@ -46,7 +46,7 @@ static void expect_advised(const char *command)
 static void expect_recovery(struct agent *canary)
 {
     advance_to("03:10");
-    expect_advised("baton trigger patch@a");
+    expect_advised("baton trigger patch@a --seen 0");
     expect_contains(errors_of(baton("trigger patch@a")), "the trigger waits");
     advance_to("03:12");
     expect_json(http("GET /status/patch"), "{'next_commands': ['baton hosts a'], 'alternative': '" GO_ON "'}");
@@ -129,10 +129,10 @@ SCENARIO(a_host_that_shuts_down_for_good_is_not_among_the_remaining)
     advance_to("03:02");
     agent_stop(canary);
     advance_to("03:10");
-    expect_advised("baton trigger patch@a");
+    expect_advised("baton trigger patch@a --seen 0");
     baton_ok("trigger patch");
     advance_to("04:15");
-    expect_advised("baton trigger patch@a");
+    expect_advised("baton trigger patch@a --seen 2");
 }
 
 SCENARIO(a_stopped_host_that_has_missed_its_turn_is_not_among_the_remaining)
@@ -157,7 +157,8 @@ SCENARIO(the_advice_is_for_the_dead_host_of_the_cause_while_another_halts_the_gr
     agent_kill(agent_start("c", format(yaml, "compact", "stop")));
     machine_power_off(host("a"));
     advance_to("03:05");
-    expect_json(http("GET /status/patch"), "{'halt': {'host': 'c'}, 'next_commands': ['baton trigger patch@a']}");
+    expect_json(http("GET /status/patch"),
+                "{'halt': {'host': 'c'}, 'next_commands': ['baton trigger patch@a --seen 0']}");
 }
 
 SCENARIO(a_retry_that_was_skipped_is_not_advised_again)
@@ -217,7 +218,7 @@ SCENARIO(the_retry_after_a_failed_reboot_comes_with_a_warning)
     machine_power_off(host("b"));
     advance_to("03:20");
     const json_t *job = http("GET /status/patch");
-    expect_json(job, "{'cause': {'code': 'no_host'}, 'next_commands': ['baton trigger patch@a']}");
+    expect_json(job, "{'cause': {'code': 'no_host'}, 'next_commands': ['baton trigger patch@a --seen 0']}");
     expect_contains(json_text(json_object_get(job, "cause"), "text"), "The reboot of a failed. A retry may find");
 }
 
@@ -238,7 +239,7 @@ SCENARIO(an_overrun_says_that_its_limit_is_a_guess_and_is_not_killed)
 }
 
 /* The cluster can't see that the retry is waiting for the host's `limit`, and so considers the firing lost. */
-SCENARIO(a_late_retry_without_a_window_is_not_triggered)
+SCENARIO(a_late_retry_and_the_advised_trigger_are_one_run)
 {
     program_install("a", "dump", SECOND_MS, 3);
     agent_start("a", "limits: {heavy: 1}\njobs:\n"
@@ -248,9 +249,8 @@ SCENARIO(a_late_retry_without_a_window_is_not_triggered)
     program_install("a", "dump", SECOND_MS, 0);
     trigger_job("reindex");
     advance_to("03:10");
-    const json_t *job = http("GET /status/backup");
-    expect_json(job, "{'state': 'failing', 'next_commands': ['baton history backup']}");
-    expect_contains(json_text(job, "alternative"), "at the risk of a second run: baton trigger backup");
+    expect_json(http("GET /status/backup"), "{'state': 'failing', 'next_commands': ['baton trigger backup --seen 0']}");
+    baton_ok("trigger backup --seen 0");
     advance_to("03:25");
     expect_text(attempts_of("backup"), "a failed, a succeeded");
     baton_ok("status");
@@ -272,7 +272,7 @@ SCENARIO(an_overdue_job_does_not_lift_a_change_freeze)
                      "       {job: patch, " NIGHTLY ", hosts: each, window: 5h, shell: fail 1s}]");
     baton_ok("pause '*' --for 3d --actor ann --reason 'change freeze'");
     advance_to("03:10:30");
-    expect_held("sync", "It is paused by ann: change freeze.", "baton freezes", "baton trigger sync --force");
+    expect_held("sync", "It is paused by ann: change freeze.", "baton freezes", "baton trigger sync --force --seen 1");
     expect_json(http("GET /status/patch"), "{'state': 'paused', 'next_commands': []}");
     expect_contains(baton_ok("freezes"), "change freeze");
     baton_ok("trigger sync --force --wait");
@@ -285,7 +285,7 @@ SCENARIO(a_long_reason_of_a_pause_is_cut_only_in_the_short_cause)
     agent_start("a", "jobs: [{job: sync, every: 1m, expected_every: 5m, shell: work 1s}]");
     baton_ok("pause sync --for 3d --actor ann --reason %01000d-end", 0);
     advance_by(10 * MINUTE_MS);
-    expect_held("sync", "00-end.", "baton freezes sync", "baton trigger sync --force");
+    expect_held("sync", "00-end.", "baton freezes sync", "baton trigger sync --force --seen 1");
     const char *text = json_text(json_object_get(http("GET /status/sync"), "cause"), "text");
     expect_int(strlen(text), 1024);
     expect_contains(text, "00…");
@@ -301,7 +301,8 @@ SCENARIO(a_failed_host_that_was_taken_out_for_its_repair_stays_out)
     pause_job("patch@a");
     expect_held("patch", "Host a is drained by bob: new disk.", "baton hosts a", "baton undrain a");
     baton_ok("undrain a");
-    expect_held("patch", "patch@a is paused by ann: test.", "baton freezes patch@a", "baton trigger patch@a --force");
+    expect_held("patch", "patch@a is paused by ann: test.", "baton freezes patch@a",
+                "baton trigger patch@a --force --seen 0");
     resume_job("patch@a");
     expect_json(http("GET /status/patch"), RETRY);
 }
@@ -321,7 +322,7 @@ SCENARIO(an_overdue_child_shows_the_pause_of_its_parent)
                      "       {job: copy, after: dump, expected_every: 5m, shell: work 1s}]");
     pause_job("dump");
     advance_to("03:05");
-    expect_held("copy", "dump is paused by ann: test.", "baton freezes dump", "baton trigger dump --force");
+    expect_held("copy", "dump is paused by ann: test.", "baton freezes dump", "baton trigger dump --force --seen 0");
 }
 
 SCENARIO(only_a_drain_without_an_end_is_ended_for_a_job_without_a_host)
@@ -340,9 +341,9 @@ SCENARIO(an_overdue_child_does_not_lift_a_change_freeze)
                      "jobs: [{job: dump, cron: '@yearly'}, {job: copy, after: dump}]");
     baton_ok("pause '*' --for 1h --actor ann --reason 'change freeze'");
     advance_by(10 * MINUTE_MS);
-    expect_held("dump", "paused by ann: change freeze.", "baton freezes", "baton trigger dump --force");
+    expect_held("dump", "paused by ann: change freeze.", "baton freezes", "baton trigger dump --force --seen 0");
     baton_ok("trigger dump --force --wait");
-    expect_held("copy", "paused by ann: change freeze.", "baton freezes", "baton trigger copy --force");
+    expect_held("copy", "paused by ann: change freeze.", "baton freezes", "baton trigger copy --force --seen 0");
     baton_ok("trigger copy --force --wait");
     baton_ok("status");
 }
@@ -454,7 +455,7 @@ SCENARIO(a_turn_of_an_earlier_cron_expression_is_given_up_once_it_is_missed)
     peer_release("scrub", token, "succeeded");
     advance_to("06:05");
     expect_no_runs();
-    expect_json(http("GET /status/trim"), "{'next_commands': ['baton trigger trim --remaining']}");
+    expect_json(http("GET /status/trim"), "{'next_commands': ['baton trigger trim --remaining --seen 0']}");
 }
 
 /* The host is off at 03:00. Its turn of 04:00 waits through another host's reboot until the next turn replaces it. That
@@ -512,13 +513,13 @@ static void expect_only_the_advised_run(json_int_t token, const char *advised)
 SCENARIO(a_longer_window_does_not_start_a_missed_turn_beside_its_trigger)
 {
     json_int_t token = restart_while_waiting("hosts: each, window: 30m,", "hosts: each, window: 2h,");
-    expect_only_the_advised_run(token, "trigger trim --remaining");
+    expect_only_the_advised_run(token, "trigger trim --remaining --seen 0");
 }
 
 SCENARIO(a_removed_window_does_not_start_a_missed_firing_beside_its_rerun)
 {
     json_int_t token = restart_while_waiting("window: 30m,", "");
-    expect_only_the_advised_run(token, "trigger trim --firing 2027-03-01T03:00:00Z");
+    expect_only_the_advised_run(token, "trigger trim --firing 2027-03-01T03:00:00Z --seen 0");
 }
 
 SCENARIO(a_host_that_has_not_heard_of_the_miss_does_not_start_the_firing_beside_its_rerun)
@@ -550,5 +551,5 @@ SCENARIO(a_firing_keeps_its_window_if_a_shorter_one_is_taken_back)
 SCENARIO(a_waiting_firing_is_lost_when_a_shortened_window_ends)
 {
     json_int_t token = restart_while_waiting("window: 2h,", "window: 20m,");
-    expect_only_the_advised_run(token, "trigger trim");
+    expect_only_the_advised_run(token, "trigger trim --seen 0");
 }

@@ -101,14 +101,9 @@ static const json_t *problem_of(const json_t *status, const struct cell *cell)
     return json_find(json_object_get(status, "problems"), "name", cell->job);
 }
 
-/* Returns the command that clears the problem, without the leading "baton". The obstacle is gone by now. If status still
- * says that a retry may follow, the agent has given that retry up, so only the alternative command helps. */
+/* Returns the command that clears the problem, without the leading "baton". The obstacle is gone by now. */
 static const char *clearing_command(const json_t *problem)
 {
-    if (strstr(json_text(problem, "text"), "may still follow") != NULL) {
-        expect_contains(json_string_value(json_array_get(json_object_get(problem, "next"), 0)), "baton history");
-        return strstr(json_text(problem, "alternative"), "trigger");
-    }
     return json_string_value(json_array_get(json_object_get(problem, "next"), 0)) + strlen("baton ");
 }
 
@@ -347,7 +342,8 @@ SCENARIO(a_late_retry_is_one_problem_until_an_attempt_succeeds)
     expect_contains(baton_ok("status backup"), "waits for another attempt");
     expect_contains(leader_metrics(), "{state=\"failing\"} 0");
     advance_to("03:03:33");
-    expect_problem("T03:03:30", " No retry started in time, but one may still follow.", "baton history backup");
+    expect_problem("T03:03:30", " No retry started in time, but one may still follow.",
+                   "baton trigger backup --seen 0");
     expect_contains(leader_metrics(), "{state=\"failing\"} 1");
     advance_to("03:04");
     peer_release("other", token, "succeeded");
@@ -355,8 +351,8 @@ SCENARIO(a_late_retry_is_one_problem_until_an_attempt_succeeds)
     expect_problem("T03:03:30", " A retry is running.", "baton history backup");
     program_install("a", "task", MINUTE_MS, 0);
     advance_to("03:05:30");
-    expect_problem("T03:03:30", " No retry started in time, but one may still follow.", "baton history backup");
-    expect_contains(json_text(http("GET /status/backup"), "alternative"), "a second run: baton trigger backup");
+    expect_problem("T03:03:30", " No retry started in time, but one may still follow.",
+                   "baton trigger backup --seen 0");
     baton_ok("ack backup --reason known");
     advance_to("03:06:30");
     expect_contains(baton_ok("status"), "acknowledged");
@@ -376,12 +372,12 @@ SCENARIO(a_parent_with_a_late_retry_is_not_triggered_for_its_child)
     advance_to("03:00:30");
     only_if_set(true);
     advance_to("03:07");
-    expect_json(http("GET /status/full"), "{'next_commands': ['baton history full']}");
+    expect_json(http("GET /status/full"), "{'next_commands': ['baton trigger full --seen 0']}");
     expect_json(http("GET /status/diff"), "{'next_commands': ['baton status full']}");
     program_install("a", "task", SECOND_MS, 0);
     only_if_set(false);
     advance_to("03:09");
-    expect_json(http("GET /status/diff"), "{'next_commands': ['baton trigger diff']}");
+    expect_json(http("GET /status/diff"), "{'next_commands': ['baton trigger diff --seen 0']}");
     baton_ok("trigger diff");
     advance_to("03:10");
     expect_int(execution_count("task"), 2);

@@ -24,7 +24,7 @@ SCENARIO(a_waiting_child_gets_the_parent_that_its_own_firing_needs)
     program_install("a", "dump", SECOND_MS, 0);
     baton_ok("trigger copy --remaining");
     advance_to("04:05");
-    expect_json(http("GET /status/copy"), "{'next_commands': ['baton trigger dump']}");
+    expect_json(http("GET /status/copy"), "{'next_commands': ['baton trigger dump --seen 3']}");
     baton_ok("trigger dump --wait");
     advance_to("04:07");
     expect_int(execution_count("copy"), 1);
@@ -41,13 +41,14 @@ SCENARIO(a_missed_child_shows_its_waiting_parent)
     baton_ok("pause dump --for 20m");
     advance_to("04:40");
     expect_json(http("GET /status/mail"), "{'next_commands': ['baton status copy']}");
-    expect_json(http("GET /status/copy"), "{'state': 'new', 'cause': null, 'next_commands': ['baton trigger dump']}");
+    expect_json(http("GET /status/copy"),
+                "{'state': 'new', 'cause': null, 'next_commands': ['baton trigger dump --seen 1']}");
     expect_contains(output_of(baton("status copy")), "baton trigger dump");
     expect_lacks(output_of(baton("status --all")), "baton trigger dump");
     baton_ok("trigger dump --wait");
     advance_to("04:42");
     expect_firing("copy", "04:00", "{'state': 'succeeded'}");
-    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger mail']}");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton trigger mail --seen 0']}");
     baton_ok("trigger mail --wait");
     baton_ok("status");
 }
@@ -126,7 +127,7 @@ static void pause_parent_of_failed_child(const char *scope, const char *keys)
 static void expect_trigger_of_parent_to_start_child(void)
 {
     advance_to("04:20");
-    expect_json(http("GET /status/copy"), "{'state': 'failing', 'next_commands': ['baton trigger dump']}");
+    expect_json(http("GET /status/copy"), "{'state': 'failing', 'next_commands': ['baton trigger dump --seen 1']}");
     baton_ok("trigger dump --wait");
     advance_to("04:22");
     expect_int(execution_count("copy"), 2);
@@ -181,7 +182,8 @@ SCENARIO(a_child_that_its_own_pause_has_stopped_from_waiting_is_rerun)
 {
     pause_parent_of_failed_child("*", "");
     advance_to("04:20");
-    expect_json(http("GET /status/copy"), "{'next_commands': ['baton trigger copy --firing 2027-03-01T03:00:00Z']}");
+    expect_json(http("GET /status/copy"),
+                "{'next_commands': ['baton trigger copy --firing 2027-03-01T03:00:00Z --seen 0']}");
 }
 
 SCENARIO(a_child_that_is_paused_while_it_waits_for_a_paused_parent_is_rerun)
@@ -190,7 +192,8 @@ SCENARIO(a_child_that_is_paused_while_it_waits_for_a_paused_parent_is_rerun)
     advance_to("04:05");
     baton_ok("pause copy --for 10m");
     advance_to("04:20");
-    expect_json(http("GET /status/copy"), "{'next_commands': ['baton trigger copy --firing 2027-03-01T03:00:00Z']}");
+    expect_json(http("GET /status/copy"),
+                "{'next_commands': ['baton trigger copy --firing 2027-03-01T03:00:00Z --seen 0']}");
 }
 
 /* The retry of a failed host doesn't wait for the job's parents. */
@@ -209,7 +212,7 @@ SCENARIO(the_pause_of_a_parent_does_not_hold_back_the_retry_of_a_halted_child)
     expect_json(http("GET /status/roll"), "{'next_commands': ['baton hosts b']}");
     agent_launch(failed);
     advance_to("04:12");
-    expect_json(http("GET /status/roll"), "{'next_commands': ['baton trigger roll@b']}");
+    expect_json(http("GET /status/roll"), "{'next_commands': ['baton trigger roll@b --seen 0']}");
     program_install("b", "roll", SECOND_MS, 0);
     expect_lacks(errors_of(baton("trigger roll@b")), "waits");
     advance_to("04:14");
@@ -229,7 +232,7 @@ SCENARIO(a_tolerated_failure_does_not_hide_the_parent_that_a_round_waits_for)
         agent_start(*name, yaml);
     }
     advance_to("03:30");
-    expect_json(http("GET /status/roll"), "{'next_commands': ['baton trigger roll@a']}");
+    expect_json(http("GET /status/roll"), "{'next_commands': ['baton trigger roll@a --seen 0']}");
     program_install("a", "dump", SECOND_MS, 1);
     program_install("b", "dump", SECOND_MS, 1);
     advance_to("04:05");
@@ -274,8 +277,8 @@ SCENARIO(a_missed_child_in_the_group_of_its_halted_parent_follows_that_parent)
 {
     halt_parent_of_child("window: 20m, group: db", "group: db");
     take_step("mail", "status roll");
-    take_step("roll", "trigger roll --remaining");
-    take_step("mail", "trigger mail");
+    take_step("roll", "trigger roll --remaining --seen 0");
+    take_step("mail", "trigger mail --seen 0");
     baton_ok("status");
 }
 
@@ -294,7 +297,7 @@ SCENARIO(a_child_gets_no_rerun_that_would_wait_in_vain)
     advance_to("03:32");
     take_step("mail", "status dump");
     advance_to("04:02");
-    take_step("mail", "trigger mail");
+    take_step("mail", "trigger mail --seen 0");
     baton_ok("status");
 }
 
@@ -308,8 +311,8 @@ SCENARIO(a_failed_job_in_a_halted_group_is_rerun_after_the_retry_that_ends_the_h
     program_install("a", "dump", SECOND_MS, 0);
     program_install("a", "roll", SECOND_MS, 0);
     take_step("dump", "status roll");
-    take_step("roll", "trigger roll@a");
-    take_step("dump", "trigger dump --firing 2027-03-01T03:00:00Z");
+    take_step("roll", "trigger roll@a --seen 0");
+    take_step("dump", "trigger dump --firing 2027-03-01T03:00:00Z --seen 0");
     baton_ok("status");
 }
 
@@ -321,10 +324,10 @@ SCENARIO(each_parent_and_then_the_child_gets_a_step_of_its_own)
                      "       {job: diff, cron: '10 3 * * *', after: [index, full], window: 15m, shell: work 1s}]");
     baton_ok("pause full --for 10m");
     advance_to("04:01");
-    take_step("diff", "trigger full");
+    take_step("diff", "trigger full --seen 0");
     take_step("diff", "history index");
     advance_to("04:11");
-    take_step("diff", "trigger diff");
+    take_step("diff", "trigger diff --seen 0");
     baton_ok("status");
 }
 
@@ -338,7 +341,7 @@ SCENARIO(a_parent_whose_older_round_was_rerun_gets_a_whole_trigger)
     advance_to("04:20");
     baton_ok("trigger dump --firing 2027-03-01T03:00:00Z");
     advance_to("04:45");
-    expect_json(http("GET /status/copy"), "{'next_commands': ['baton trigger dump']}");
+    expect_json(http("GET /status/copy"), "{'next_commands': ['baton trigger dump --seen 3']}");
     baton_ok("trigger dump --wait");
     baton_ok("trigger copy --wait");
     baton_ok("status");

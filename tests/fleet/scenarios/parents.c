@@ -51,7 +51,8 @@ SCENARIO(the_advice_for_an_overdue_child_runs_its_parent_first)
     agent_start("a", "jobs: [{job: dump, " MANUAL ", shell: work 1m},\n"
                      "  {job: upload, " MANUAL ", after: dump, expected_every: 10m, shell: work 1m}]");
     advance_to("03:15");
-    expect_json(http("GET /status/upload"), "{'cause': {'code': 'overdue'}, 'next_commands': ['baton trigger dump']}");
+    expect_json(http("GET /status/upload"),
+                "{'cause': {'code': 'overdue'}, 'next_commands': ['baton trigger dump --seen 0']}");
 }
 
 SCENARIO(a_host_that_joined_the_parent_after_its_round_is_not_waited_for)

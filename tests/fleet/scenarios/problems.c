@@ -25,7 +25,7 @@ SCENARIO(only_a_rerun_of_the_newest_firing_clears_its_failure)
     baton_ok("trigger export --firing %s --wait", occurrence_of("03:00"));
     expect_int(baton("status")->exit_code, 1);
     expect_json(entry_of("problems", "export"),
-                "{'code': 'exit_code', 'next': ['baton trigger export --firing 2027-03-01T04:00:00Z']}");
+                "{'code': 'exit_code', 'next': ['baton trigger export --firing 2027-03-01T04:00:00Z --seen 4']}");
     follow_advice("export");
     baton_ok("status");
 }
@@ -47,7 +47,8 @@ SCENARIO(a_failed_rerun_of_an_older_firing_does_not_hide_the_newest_failure)
     advance_to("04:01");
     baton_ok("trigger export --firing %s", occurrence_of("03:00"));
     advance_to("04:02");
-    expect_json(entry_of("problems", "export"), "{'next': ['baton trigger export --firing 2027-03-01T04:00:00Z']}");
+    expect_json(entry_of("problems", "export"),
+                "{'next': ['baton trigger export --firing 2027-03-01T04:00:00Z --seen 3']}");
 }
 
 SCENARIO(of_two_failed_reruns_that_of_the_newer_firing_is_shown)
@@ -71,7 +72,7 @@ SCENARIO(a_failed_parent_is_listed_with_its_children)
                      "       {job: copy, " NIGHTLY ", after: [dump], window: 5m, shell: work 1s}]");
     advance_to("03:06");
     expect_json(http("GET /status"), "{'problems': [{'name': 'dump', 'jobs': ['dump', 'copy'], 'next': "
-                                     "['baton trigger dump --firing 2027-03-01T03:00:00Z']}]}");
+                                     "['baton trigger dump --firing 2027-03-01T03:00:00Z --seen 0']}]}");
     program_install(EVERY_HOST, "dump", SECOND_MS, 0);
     follow_advice("dump");
     follow_advice("copy");
@@ -190,7 +191,7 @@ SCENARIO(the_way_out_of_a_halt_is_a_success_on_the_failed_host)
     agent_start("a", yaml);
     agent_start("b", yaml);
     advance_to("03:06");
-    expect_json(entry_of("problems", "patch"), "{'next': ['baton trigger patch --remaining']}");
+    expect_json(entry_of("problems", "patch"), "{'next': ['baton trigger patch --remaining --seen 0']}");
     program_install(EVERY_HOST, "patch", SECOND_MS, 0);
     follow_advice("patch");
     baton_ok("status");
@@ -355,7 +356,7 @@ SCENARIO(the_advice_clears_a_miss_while_all_hosts_are_drained)
     expect_json(entry_of("problems", "patch"),
                 "{'next': ['baton hosts b'], 'alternative_action': {'verb': 'undrain'}}");
     baton_ok("undrain b");
-    expect_json(entry_of("problems", "patch"), "{'next': ['baton trigger patch --remaining']}");
+    expect_json(entry_of("problems", "patch"), "{'next': ['baton trigger patch --remaining --seen 0']}");
     follow_advice("patch");
     expect(entry_of("problems", "patch") == NULL);
 }
@@ -396,7 +397,7 @@ SCENARIO(the_advice_for_a_failed_host_that_cannot_retry_waives_no_other_failure)
     agent_reload(b, "jobs: []");
     expect_json(entry_of("problems", "patch"), "{'host': 'b', 'next': ['baton resume patch@b --halt']}");
     follow_advice("patch");
-    expect_json(entry_of("problems", "patch"), "{'host': 'a', 'next': ['baton trigger patch@a']}");
+    expect_json(entry_of("problems", "patch"), "{'host': 'a', 'next': ['baton trigger patch@a --seen 0']}");
 }
 
 SCENARIO(the_advice_is_for_the_failed_host_if_an_absent_one_completes_the_halt)
@@ -407,5 +408,5 @@ SCENARIO(the_advice_is_for_the_failed_host_if_an_absent_one_completes_the_halt)
     advance_to("03:05");
     agent_stop(b);
     advance_to("03:07");
-    expect_json(entry_of("problems", "patch"), "{'host': 'a', 'next': ['baton trigger patch@a']}");
+    expect_json(entry_of("problems", "patch"), "{'host': 'a', 'next': ['baton trigger patch@a --seen 0']}");
 }

@@ -197,7 +197,7 @@ SCENARIO(real_outages_stay_misses_beside_the_unknown_results_of_two_restores)
     expect_contains(status_of("missed"), MISSED);
     expect_contains(status_of("second"), UNKNOWN);
     expect_json(http("GET /status"), "{'problems': [{'next': ['baton hosts --prefix first']},"
-                                     " {'next': ['baton trigger missed --firing 2027-03-01T03:30:00Z']}]}");
+                                     " {'next': ['baton trigger missed --firing 2027-03-01T03:30:00Z --seen 0']}]}");
 }
 
 SCENARIO(a_longer_pause_after_a_restore_still_blocks_a_forced_trigger)

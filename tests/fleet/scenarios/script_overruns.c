@@ -105,7 +105,7 @@ SCENARIO(no_trigger_is_advised_until_an_expired_script_has_reported)
     advance_to("04:30");
     expect_json(http("GET /status/backup"), "{'next_commands': ['baton history backup']}");
     release("backup", token, "outcome=failed", 409);
-    expect_json(http("GET /status/backup"), "{'next_commands': ['baton trigger backup']}");
+    expect_json(http("GET /status/backup"), "{'next_commands': ['baton trigger backup --seen 0']}");
 }
 
 SCENARIO(a_later_miss_does_not_hide_a_script_that_may_still_run)

@@ -115,7 +115,7 @@ SCENARIO(a_failed_script_is_retried_by_a_trigger_and_the_script)
     const char *shown = output_of(baton("status"));
     expect_contains(shown, "run baton trigger, and then its script");
     expect_lacks(shown, "baton logs");
-    expect_json(http("GET /status/backup"), "{'next_commands': ['baton trigger backup']}");
+    expect_json(http("GET /status/backup"), "{'next_commands': ['baton trigger backup --seen 0']}");
 
     advance_to("09:00");
     baton_ok("trigger backup");

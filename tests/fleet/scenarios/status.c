@@ -101,7 +101,7 @@ SCENARIO_WITH_NODES(one_message_names_a_host_that_does_not_return, 3)
     const char *text = json_text(webhook_message("patch", "failing"), "text");
     expect_contains(text, "n2 did not return from its reboot in time. Repair that host first.");
     expect_contains(text, "n2/member_unreachable");
-    expect_contains(text, "Next: baton trigger patch@n2\nTo go on without that host");
+    expect_contains(text, "Next: baton trigger patch@n2 --seen 2\nTo go on without that host");
     baton_ok("resume patch --without n2");
     pass_minutes(1);
     expect_json(http("GET /status/patch"), "{'halt': null, 'cause': null}");
@@ -175,7 +175,7 @@ SCENARIO(the_hosts_that_a_window_left_out_are_triggered)
     agent_start("b", yaml);
     agent_start("c", yaml);
     advance_to("03:21");
-    follow_advice("patch", "trigger patch --remaining");
+    follow_advice("patch", "trigger patch --remaining --seen 2");
     advance_to("03:35");
     expect_int(execution_count(NULL), 3);
     baton_ok("status");
@@ -188,14 +188,14 @@ SCENARIO(a_child_runs_again_after_its_missing_ancestors)
                      "       {job: diff, cron: '10 * * * *', after: [index], window: 5m, shell: work 1s}]");
     baton_ok("pause full --for 10m");
     advance_to("03:16");
-    follow_advice("diff", "trigger index"); /* this trigger waits for `full`, and is missed */
+    follow_advice("diff", "trigger index --seen 0"); /* this trigger waits for `full`, and is missed */
     advance_to("03:22");
     expect_text(next_command("diff"), "status index");
-    follow_advice("index", "trigger full");
+    follow_advice("index", "trigger full --seen 0");
     advance_to("03:33");
-    follow_advice("index", "trigger index");
+    follow_advice("index", "trigger index --seen 1");
     advance_to("03:44");
-    follow_advice("diff", "trigger diff");
+    follow_advice("diff", "trigger diff --seen 0");
     advance_to("03:45");
     baton_ok("status");
 }
@@ -231,22 +231,22 @@ SCENARIO(the_parent_that_a_rerun_waits_for_is_triggered)
 {
     miss_child_of_paused_parent("");
     baton_ok("trigger diff --firing 2027-03-01T04:00:00Z");
-    expect_parent_advised_until_it_runs("trigger full");
+    expect_parent_advised_until_it_runs("trigger full --seen 0");
 }
 
 SCENARIO(the_parent_that_the_remaining_hosts_wait_for_is_triggered)
 {
     miss_child_of_paused_parent("hosts: each,");
     baton_ok("trigger diff --remaining");
-    expect_parent_advised_until_it_runs("trigger full --remaining");
+    expect_parent_advised_until_it_runs("trigger full --remaining --seen 0");
 }
 
 SCENARIO(the_parent_is_triggered_before_a_turn_that_nobody_requested)
 {
     miss_child_of_paused_parent("hosts: each,");
-    follow_advice("diff", "trigger full --remaining");
+    follow_advice("diff", "trigger full --remaining --seen 0");
     advance_to("04:35");
-    follow_advice("diff", "trigger diff --remaining");
+    follow_advice("diff", "trigger diff --remaining --seen 0");
     advance_to("04:37");
     expect_int(execution_count("work"), 2);
     baton_ok("status");
@@ -258,7 +258,7 @@ SCENARIO(the_parent_that_an_overdue_child_waits_for_is_triggered)
                      "       {job: diff, cron: '30 * * * *', after: [full], expected_every: 70m, shell: work 1s}]");
     baton_ok("pause full --for 10m");
     advance_to("04:20");
-    follow_advice("diff", "trigger full");
+    follow_advice("diff", "trigger full --seen 0");
     advance_to("04:21");
     baton_ok("status");
 }
@@ -273,11 +273,11 @@ SCENARIO(a_parent_whose_edit_has_left_its_last_firing_without_a_record_is_trigge
     advance_to("03:20");
     agent_reload(agent, format(yaml, "10 3 * * *", "10 3 * * *"));
     advance_to("03:36");
-    follow_advice("diff", "trigger full");
+    follow_advice("diff", "trigger full --seen 2");
     advance_to("03:36:20");
-    follow_advice("diff", "trigger each");
+    follow_advice("diff", "trigger each --seen 1");
     advance_to("03:37");
-    follow_advice("diff", "trigger diff");
+    follow_advice("diff", "trigger diff --seen 0");
     advance_to("03:38");
     baton_ok("status");
 }
@@ -290,7 +290,7 @@ SCENARIO(the_descendants_of_a_failed_job_are_listed_under_its_one_step)
                      "       {job: a-grandchild, " NIGHTLY ", after: [child], window: 5m, shell: work 1s}]");
     advance_to("03:07");
     expect_json(http("GET /status"), "{'problems': [{'jobs': ['parent', 'a-grandchild', 'child', 'other-child'],"
-                                     " 'next': ['baton trigger parent --firing 2027-03-01T03:00:00Z']}]}");
+                                     " 'next': ['baton trigger parent --firing 2027-03-01T03:00:00Z --seen 0']}]}");
 }
 
 /* ---- participants without agents ---- */
@@ -353,7 +353,7 @@ SCENARIO(the_advice_for_an_unverified_host_verifies_it_and_finishes_the_round)
     advance_to("03:10");
     expect_contains(output_of(baton("status patch")), "baton resume patch --halt");
     program_install(EVERY_HOST, "is-up", 100, 0);
-    follow_advice("patch", "trigger patch@a");
+    follow_advice("patch", "trigger patch@a --seen 0");
     advance_to("03:20");
     expect_firing("patch@b", "03:00", "{'state': 'succeeded'}");
     baton_ok("status");

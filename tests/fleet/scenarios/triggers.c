@@ -243,13 +243,13 @@ SCENARIO(a_stopped_round_is_finished_by_the_command_that_is_advised)
     advance_to("03:00:30");
     expect_contains(errors_of(baton("stop patch")), "baton trigger patch --remaining");
     advance_to("03:02");
-    expect_json(http("GET /status/patch"), "{'next_commands': ['baton trigger patch --remaining']}");
+    expect_json(http("GET /status/patch"), "{'next_commands': ['baton trigger patch --remaining --seen 0']}");
     expect_contains(json_text(http("GET /status/patch"), "alternative"), "To let later rounds go on");
     program_install(EVERY_HOST, "patch", MINUTE_MS, 0);
     baton_ok("trigger patch@a");
     advance_to("03:05");
     expect_round("1 of 3; b missed: cancelled; c missed: cancelled");
-    expect_json(http("GET /status/patch"), "{'next_commands': ['baton trigger patch --remaining']}");
+    expect_json(http("GET /status/patch"), "{'next_commands': ['baton trigger patch --remaining --seen 5']}");
     baton_ok("trigger patch --remaining");
     advance_to("03:10");
     expect_round("3 of 3");

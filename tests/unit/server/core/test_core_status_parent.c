@@ -88,21 +88,6 @@ static void a_running_parent_is_named_only_if_no_other_blocks(void **state)
     fixture_close(&f);
 }
 
-static void a_parent_whose_next_attempt_is_late_is_pending(void **state)
-{
-    (void)state;
-    struct fixture f;
-    firings_open_with(&f, (struct timetable_definition){.every_ms = HOUR_MS, .max_attempts = 2});
-    firings_tick_at(&f, 0);
-    firings_run(&f, 0, RUN_FAILED);
-    entry_at(&f, STATUS_RETRY_MS / 1000 + 1);
-    expect_state(&f, "failing");
-    assert_false(job.cause.retry.pending.is_waiting);
-    assert_true(find_job(&f).pending.may_be_waiting);
-    assert_true(find_job(&f).has_problem);
-    fixture_close(&f);
-}
-
 static void a_rolling_parent_has_the_problem_of_any_host(void **state)
 {
     (void)state;
@@ -192,7 +177,6 @@ int main(void)
         cmocka_unit_test(only_a_rolling_parent_that_has_fired_has_a_round),
         cmocka_unit_test(a_parent_that_has_succeeded_is_left_out),
         cmocka_unit_test(a_running_parent_is_named_only_if_no_other_blocks),
-        cmocka_unit_test(a_parent_whose_next_attempt_is_late_is_pending),
         cmocka_unit_test(a_rolling_parent_has_the_problem_of_any_host),
         cmocka_unit_test(the_pause_of_a_drained_host_does_not_hold_a_parent),
         cmocka_unit_test(the_pause_of_one_host_does_not_hold_a_running_parent),

@@ -121,19 +121,37 @@ static void a_firing_far_in_the_future_is_not_open(void **state)
     fixture_close(&f);
 }
 
-static void a_late_retry_waits_for_a_slot_in_the_group_of_its_policy(void **state)
+static void the_seen_token_rises_with_successes_and_triggers_but_not_with_failures(void **state)
 {
     (void)state;
-    firings_open_with(&f, (struct timetable_definition){.every_ms = HOUR_MS, .max_attempts = 2});
-    expect_code(fixture_put_group(&f, "db", 1), OUTCOME_DONE);
-    fixture_join(&f, "job", "db", 1);
-    fixture_join(&f, "other", "db", 1);
-    firings_tick_at(&f, 0);
-    firings_run(&f, 0, RUN_FAILED);
-    entry_at(&f, STATUS_RETRY_MS / 1000 + 1);
-    assert_false(facts_of("job").pending.is_waiting);
-    (void)fixture_grant(&f, (struct ask){.id = "other", .ttl_ms = MINUTE_MS});
-    assert_true(facts_of("job").pending.is_waiting);
+    open_with_agents(&f);
+    assert_int_equal(facts_of("job").seen_token, 0);
+    uint64_t token = fixture_grant(&f, (struct ask){.ttl_ms = MINUTE_MS});
+    expect_code(fixture_release(&f, "job", token, RUN_SUCCEEDED), OUTCOME_DONE);
+    expect_code(fixture_release(&f, "job", fixture_grant(&f, (struct ask){.ttl_ms = MINUTE_MS}), RUN_FAILED),
+                OUTCOME_DONE);
+    assert_int_equal(facts_of("job").seen_token, token);
+    token = firings_trigger(&f, "key")->firing->record.trigger;
+    assert_int_equal(facts_of("job").seen_token, token);
+    fixture_close(&f);
+}
+
+static void the_seen_token_of_a_rolling_job_covers_all_hosts(void **state)
+{
+    (void)state;
+    open_rolling(&f, false);
+    uint64_t token = fixture_grant(&f, (struct ask){.id = "job@h2", .holder = "h2", .ttl_ms = MINUTE_MS});
+    expect_code(fixture_release(&f, "job@h2", token, RUN_SUCCEEDED), OUTCOME_DONE);
+    uint64_t newest = fixture_grant(&f, (struct ask){.id = "other", .ttl_ms = MINUTE_MS});
+    assert_int_equal(job_find_seen_token(f.table, slice_of("job@h1")), 0);
+    assert_int_equal(job_find_seen_token(f.table, slice_of("job")), token);
+    for (unsigned i = 0; i < STEP_SCHEDULES; i++) {
+        char host[16];
+        (void)snprintf(host, sizeof host, "a%u", i);
+        declare_member(&f, host, (struct constraints){.parallel = 1},
+                       (struct declaration){.definition = every(HOURLY)});
+    }
+    assert_int_equal(job_find_seen_token(f.table, slice_of("job")), newest);
     fixture_close(&f);
 }
 
@@ -169,7 +187,8 @@ int main(void)
         cmocka_unit_test(a_run_goes_before_a_skipped_trigger),
         cmocka_unit_test(the_search_for_an_unfinished_turn_is_bounded),
         cmocka_unit_test(a_firing_far_in_the_future_is_not_open),
-        cmocka_unit_test(a_late_retry_waits_for_a_slot_in_the_group_of_its_policy),
+        cmocka_unit_test(the_seen_token_rises_with_successes_and_triggers_but_not_with_failures),
+        cmocka_unit_test(the_seen_token_of_a_rolling_job_covers_all_hosts),
         cmocka_unit_test(the_search_for_a_missing_canary_skips_failed_hosts_and_is_bounded),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -16,7 +16,7 @@
 #define OPEN_PROBLEM .history.problem.view.record.state = FIRING_OPEN
 #define WITH_AGENT   .has_agent = true, .has_timetable = true
 #define WAITING      .cause.retry.pending.is_waiting = true
-#define LATE_RETRY   .cause.retry.pending.may_be_waiting = true
+#define OLD_CLUSTER  .lacks_seen_triggers = true
 
 #define FAILING(why) .state = JOB_FAILING, .cause.kind = CAUSE_LAST_PROBLEM, PROBLEM(why)
 #define RESTORED     .freeze.scope = S("*"), .freeze.actor = S(REVIVAL_ACTOR)
@@ -57,7 +57,7 @@ static const struct row rows[] = {
     {NULL, "", "baton resume j", {.state = JOB_PAUSED, .freeze.scope = S("j")}},
     {NULL, "baton unfreeze '*'", NULL, {.state = JOB_PAUSED, RESTORED}},
     {"overdue", "baton unfreeze '*'", NULL, {OVERDUE, RESTORED}},
-    {"overdue", "baton freezes", "baton trigger j --force", {OVERDUE, .freeze.scope = S("*")}},
+    {"overdue", "baton freezes", "baton trigger j --force --seen 2", {OVERDUE, .freeze.scope = S("*")}},
     {"overdue", "baton freezes j", "baton trigger j --force", {OVERDUE, .freeze.scope = S("j*"), WAITING}},
     {"canary is missing",
      "baton freezes j",
@@ -71,7 +71,10 @@ static const struct row rows[] = {
      "baton history j@a",
      "baton resume j --halt",
      {A_HALTS(EXIT_CODE), A_HAS_AGENT, A_IS_DRAINED, .cause.retry.state = RETRY_RUNNING}},
-    {"waits for a parent", "baton freezes p", "baton trigger p --force", {CHILD, .cause.parent.hold.scope = S("p")}},
+    {"waits for a parent",
+     "baton freezes p",
+     "baton trigger p --force --seen 3",
+     {CHILD, .cause.parent.hold.scope = S("p")}},
 
     {"canary is missing",
      "baton hosts c",
@@ -82,7 +85,7 @@ static const struct row rows[] = {
      "baton resume j --without a",
      {A_IS_DOWN, .cause.retry.is_unfinished = true, WAITING}},
     {"host died in its turn",
-     "baton trigger j@a",
+     "baton trigger j@a --seen 1",
      "baton resume j --without a",
      {A_IS_DOWN, .cause.retry.is_unfinished = true}},
     {"host died in its turn",
@@ -113,7 +116,7 @@ static const struct row rows[] = {
      "baton trigger j@a",
      {A_HALTS(EXIT_CODE), A_HAS_AGENT, .cause.retry.state = RETRY_SKIPPED}},
     {"halt with an agent", "baton history j@a", "baton resume j --halt", {A_HALTS(EXIT_CODE), A_HAS_AGENT, WAITING}},
-    {"halt with an agent", "baton history j@a", "baton trigger j@a", {A_HALTS(EXIT_CODE), A_HAS_AGENT, LATE_RETRY}},
+    {"halt with an agent", "baton history j@a", "baton trigger j@a", {A_HALTS(EXIT_CODE), A_HAS_AGENT, OLD_CLUSTER}},
     {"halt with an agent",
      "baton hosts --prefix j",
      "baton trigger j@a",
@@ -122,9 +125,9 @@ static const struct row rows[] = {
      "baton status k",
      NULL,
      {FAILING(HALTED), WITH_AGENT, .halt = {S("a"), S("k"), .reason = FIRING_REASON_EXIT_CODE, .retry.job = S("k")}}},
-    {"halt with an agent", "baton trigger j@a", "baton resume j --halt", {A_HALTS(EXIT_CODE), A_HAS_AGENT}},
+    {"halt with an agent", "baton trigger j@a --seen 1", "baton resume j --halt", {A_HALTS(EXIT_CODE), A_HAS_AGENT}},
     {"halt with an agent",
-     "baton trigger j --remaining",
+     "baton trigger j --remaining --seen 2",
      "baton resume j --halt",
      {A_HALTS(EXIT_CODE), A_HAS_AGENT, .round = &closed_round}},
     {"halt that is safe to waive",
@@ -161,7 +164,7 @@ static const struct row rows[] = {
      NULL,
      {FAILING(HOLDER_LOST), .has_timetable = true, .history.problem.may_still_run = true,
       .cause.retry.has_open_firing = true}},
-    {"script has to run", "baton trigger j", NULL, {FAILING(EXIT_CODE), .naming = NAMING_BY_SERVICE}},
+    {"script has to run", "baton trigger j --seen 2", NULL, {FAILING(EXIT_CODE), .naming = NAMING_BY_SERVICE}},
     {"script has to run",
      "baton firings j",
      NULL,
@@ -174,24 +177,19 @@ static const struct row rows[] = {
      {FAILING(NOBODY_ASKED), ON_HOST_A, WITH_AGENT, .cause.is_unlisted = true}},
 
     {"stage command fails", "baton firings j@a", NULL, {FAILING(DECLINED), OPEN_PROBLEM, ON_HOST_A, WITH_AGENT}},
-    {"rerun",
-     "baton history j",
-     "baton trigger j",
-     {FAILING(COULD_NOT_START), WITH_AGENT, .history.problem.is_awaited = true}},
     {"rerun", "baton history j", "baton trigger j", {FAILING(EXIT_CODE), WITH_AGENT, WAITING}},
     {"rerun", "baton hosts a", "baton undrain a", {FAILING(EXIT_CODE), ON_HOST_A, WITH_AGENT, WAITING, A_IS_DRAINED}},
-    {"rerun", "baton history j", "baton trigger j", {FAILING(EXIT_CODE), WITH_AGENT, LATE_RETRY}},
-    {"overdue",
+    {"rerun",
      "baton history j",
-     "baton trigger j",
-     {.state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, WITH_AGENT, LATE_RETRY}},
+     "baton trigger j --remaining",
+     {FAILING(GROUP_FULL), ON_HOST_A, WITH_AGENT, .round = &closed_round, OLD_CLUSTER}},
 
     {"overdue",
-     "baton trigger j",
+     "baton trigger j --seen 2",
      NULL,
      {.state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, ON_HOST_A, WITH_AGENT, .cause.n_others = 1}},
     {"overdue",
-     "baton trigger j@a",
+     "baton trigger j@a --seen 1",
      NULL,
      {.state = JOB_FAILING,
       .cause.kind = CAUSE_OVERDUE,
@@ -202,22 +200,25 @@ static const struct row rows[] = {
     {"waits for a parent", "baton status p", NULL, {CHILD, .cause.parent.has_problem = true}},
     {"waits for a parent", "baton status p", NULL, {CHILD, .cause.parent.is_hidden = true}},
     {"waits for a parent", "baton status p", NULL, {CHILD, .cause.parent.pending.firing.waits_for_parent = true}},
-    {"waits for a parent", "baton trigger p", NULL, {CHILD}},
-    {"waits for a parent", "baton trigger p", NULL, {CHILD, WAITING}},
-    {"waits for a parent", "baton trigger p --remaining", NULL, {CHILD, .cause.parent.has_round = true}},
+    {"waits for a parent", "baton trigger p --seen 3", NULL, {CHILD}},
+    {"waits for a parent", "baton trigger p --seen 3", NULL, {CHILD, WAITING}},
+    {"waits for a parent", "baton trigger p --remaining --seen 3", NULL, {CHILD, .cause.parent.has_round = true}},
     {"waits for a parent", "baton history p", "baton trigger p", {CHILD, .cause.parent.pending.is_running = true}},
     {"waits for a parent", "baton history p", "baton trigger p", {CHILD, .cause.parent.may_still_run = true}},
     {"rerun", "baton history j", "baton trigger j", {CHILD, .cause.retry.pending.is_running = true}},
-    {"rerun", "baton trigger j", NULL, {FAILING(DEPENDENCY), WITH_AGENT, PLANNED}},
-    {"rerun", "baton trigger j", NULL, {FAILING(HALTED), WITH_AGENT, PLANNED, .cause.is_rerun_blocked = true}},
+    {"rerun", "baton trigger j --seen 2", NULL, {FAILING(DEPENDENCY), WITH_AGENT, PLANNED}},
+    {"rerun", "baton trigger j --seen 2", NULL, {FAILING(HALTED), WITH_AGENT, PLANNED, .cause.is_rerun_blocked = true}},
     {"rerun", "baton hosts --prefix j", "baton trigger j", {RESULT_IS_UNKNOWN, WITH_AGENT}},
     {"script has to run",
      "baton history j",
      "baton trigger j",
      {RESULT_IS_UNKNOWN, .has_timetable = true, .naming = NAMING_BY_SERVICE}},
-    {"rerun", "baton trigger j --firing 1970-01-02T00:00:00Z", NULL, {FAILING(EXIT_CODE), WITH_AGENT, PLANNED}},
     {"rerun",
-     "baton trigger j --remaining",
+     "baton trigger j --firing 1970-01-02T00:00:00Z --seen 2",
+     NULL,
+     {FAILING(EXIT_CODE), WITH_AGENT, PLANNED}},
+    {"rerun",
+     "baton trigger j --remaining --seen 2",
      NULL,
      {FAILING(GROUP_FULL), ON_HOST_A, WITH_AGENT, .round = &closed_round}},
     {"no agent", "baton runs j", NULL, {FAILING(EXIT_CODE)}},
@@ -244,6 +245,9 @@ static void each_status_gets_its_advice(void **state)
         job.id = slice_of("j");
         job.round = job.round != NULL ? job.round : &no_round;
         job.whole_round = job.round;
+        job.cause.retry.seen_token = 1;
+        job.seen_token = 2;
+        job.cause.parent.seen_token = 3;
         const char *rule = job_advice_rule(&job);
         assert_string_equal(rule != NULL ? rule : "none", row->rule != NULL ? row->rule : "none");
         struct advice advice = job_advice(&job);

@@ -1,0 +1,96 @@
+/* An advised trigger runs the job once, however often and however late it is pasted. */
+#include <string.h>
+
+#include "scenario.h"
+
+#define LIMITED "limits: {heavy: 1}\njobs:\n- {job: reindex, " MANUAL ", limit: heavy, shell: work 20m}\n"
+
+/* Returns the job's "Next:" without the leading "baton". It must be `trigger` with `--seen`. */
+static const char *advised_trigger(const char *job, const char *trigger)
+{
+    const char *next =
+        json_string_value(json_array_get(json_object_get(http("GET /status/%s", job), "next_commands"), 0));
+    expect_contains(next != NULL ? next : "", format("baton trigger %s --seen ", trigger));
+    return next + strlen("baton ");
+}
+
+/* Pastes the command twice at once, and again after half an hour. */
+static void paste(const char *command)
+{
+    baton_ok("%s", command);
+    baton_ok("%s", command);
+    advance_by(30 * MINUTE_MS);
+    baton_ok("%s", command);
+    advance_by(2 * MINUTE_MS);
+}
+
+SCENARIO(an_overdue_job_runs_although_its_last_run_succeeded)
+{
+    agent_start("a", "jobs: [{job: sync, " NIGHTLY ", expected_every: 26h, shell: work 1s}]");
+    advance_to("03:01");
+    baton_ok("pause sync --for 30h");
+    advance_to("09:05+1d");
+    paste(advised_trigger("sync", "sync"));
+    expect_int(execution_count("work"), 2);
+    baton_ok("status");
+}
+
+SCENARIO(a_parent_runs_for_its_child_although_its_next_firing_succeeded)
+{
+    program_install("a", "dump", SECOND_MS, 3);
+    agent_start("a", "jobs: [{job: dump, cron: '0 3,4 * * *', shell: dump},"
+                     "       {job: copy, " NIGHTLY ", after: dump, window: 5h, shell: work 1s}]");
+    advance_to("03:30");
+    program_install("a", "dump", SECOND_MS, 0);
+    advance_to("04:05");
+    paste(advised_trigger("copy", "dump"));
+    expect_text(attempts_of("dump"), "a failed, a succeeded, a succeeded");
+    expect_int(execution_count("work"), 1);
+    baton_ok("status");
+}
+
+SCENARIO(a_rerun_of_an_older_firing_does_not_replace_the_advised_run)
+{
+    program_install("a", "dump", SECOND_MS, 3);
+    agent_start("a", "jobs: [{job: dump, cron: '0 3,4 * * *', shell: dump}]");
+    advance_to("04:05");
+    const char *command = advised_trigger("dump", "dump --firing 2027-03-01T04:00:00Z");
+    program_install("a", "dump", SECOND_MS, 0);
+    baton_ok("trigger dump --firing 2027-03-01T03:00:00Z --wait");
+    paste(command);
+    expect_text(attempts_of("dump"), "a failed, a failed, a succeeded, a succeeded");
+    baton_ok("status");
+}
+
+SCENARIO(a_rerun_leaves_a_later_firing_that_waits_at_its_limit)
+{
+    program_install("a", "dump", SECOND_MS, 3);
+    agent_start("a", LIMITED "- {job: dump, cron: '0 3,4 * * *', window: 50m, limit: heavy, shell: dump}\n");
+    advance_to("03:55");
+    const char *command = advised_trigger("dump", "dump --firing 2027-03-01T03:00:00Z");
+    program_install("a", "dump", SECOND_MS, 0);
+    trigger_job("reindex");
+    advance_to("04:05");
+    paste(command);
+    expect_text(attempts_of("dump"), "a failed, a succeeded, a succeeded");
+    expect_json(firing_of("dump", "04:00"), "{'state': 'succeeded'}");
+    baton_ok("status");
+}
+
+SCENARIO(a_canary_with_an_open_turn_runs_once_and_the_round_goes_on)
+{
+    static const char yaml[] =
+        "%s- {job: patch, " NIGHTLY ", hosts: each, stage: %d, window: 2h, attempts: 2, retry_delay: 1m,"
+        "   limit: heavy, shell: patch}\n";
+    program_install(EVERY_HOST, "patch", SECOND_MS, 3);
+    agent_start("a", format(yaml, LIMITED, 1));
+    agent_start("b", format(yaml, "limits: {heavy: 1}\njobs:\n", 2));
+    advance_to("03:00:30");
+    program_install(EVERY_HOST, "patch", SECOND_MS, 0);
+    trigger_job("reindex");
+    advance_to("03:10");
+    paste(advised_trigger("patch", "patch@a"));
+    expect_text(attempts_of("patch@a"), "a failed, a succeeded");
+    expect_text(attempts_of("patch@b"), "b succeeded");
+    baton_ok("status");
+}
