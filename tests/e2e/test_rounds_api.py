@@ -141,6 +141,17 @@ def test_an_unbound_token_reboots_no_host_whose_agents_have_only_other_jobs() ->
             equal(answer.status, status, host)
 
 
+def test_a_trigger_with_a_seen_token_opens_once_through_any_node() -> None:
+    for node in both():
+        job = unique("seen")
+        join(node, job, "a", "b")
+        occurrence = open_round(node, job)
+        first = node.request("POST", f"/schedules/{job}/trigger", {"seen_token": 0})
+        equal((first.status, first.json["shares_run_with"]), (201, occurrence), "the first trigger")
+        second = node.request("POST", f"/schedules/{job}/trigger", {"seen_token": 0})
+        equal((second.status, second.json["not_needed"], second.json["hosts"]), (200, "waiting", 2), "the second trigger")
+
+
 def test_a_round_goes_on_without_a_host_and_is_completed_by_a_trigger() -> None:
     node, job = both()[1], unique("tolerant")
     join(node, job, "a", "b", "c", "d", parallel="50%", max_failures=1)
