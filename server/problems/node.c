@@ -61,6 +61,11 @@ static void reasons_collect_blocking(const struct health_facts *facts, struct pr
                    "This node has applied %" PRIu64 " of at least %" PRIu64
                    " entries and is still catching up: send requests to another one.",
                    status->applied_index, status->commit_index);
+    } else if (status->is_cut_off) {
+        reason_add(list, facts->node, "no_leader",
+                   "This node can't pass requests to the leader %s: check that each of the two can connect to the "
+                   "other's Raft port.",
+                   status->leader);
     }
 }
 

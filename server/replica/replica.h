@@ -300,6 +300,7 @@ struct replica_status {
      * a restart of all nodes, even the leader doesn't know at first how much of its log is committed. */
     bool has_replayed;
     bool ready;             /* this node knows a leader and has caught up */
+    bool is_cut_off;        /* requests fail for lack of a way to the leader, which can happen even if `ready` */
     const char *waiting;    /* what the node is waiting for, such as "for a leader"; or NULL */
     bool snapshot_busy;     /* a snapshot was due for a minute and could not be taken */
     bool reserve_ok;        /* the disk has room for the next WAL segment and a snapshot */

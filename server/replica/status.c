@@ -187,6 +187,7 @@ void replica_status(struct replica *replica, struct replica_status *status)
     status->caught_up = has_applied_ready_index(replica) && feature_version_may_serve(replica);
     status->has_replayed = has_applied_ready_index(replica) && replica_has_replayed(replica);
     status->ready = replica->stage == STAGE_RUNNING && replica->seen_ready;
+    status->is_cut_off = replica->stage == STAGE_RUNNING && operations_are_cut_off(replica);
     status->waiting = waiting(replica);
     status->snapshot_busy = replica->snapshots->busy_reported;
     status->reserve_ok = figures.reserve_ok;

@@ -195,6 +195,26 @@ enum operation_status operations_unserved_status(const struct replica *replica)
     return replica->stage != STAGE_RUNNING || awaits_floor ? OPERATION_NOT_READY : OPERATION_NO_LEADER;
 }
 
+/* Whether this node leads, or can forward requests to the leader. */
+static bool has_way_to_leader(struct replica *replica)
+{
+    const struct member *leader = replica_leader(replica);
+    return replica_leads(replica) || (leader != NULL && member_reachable(leader) && feature_version_may_serve(replica));
+}
+
+uint64_t operations_patience_ns(const struct replica *replica)
+{
+    return 2ull * replica->options.election_timeout_ms * NS_PER_MS;
+}
+
+bool operations_are_cut_off(struct replica *replica)
+{
+    uint64_t since_ns = replica->operations->leaderless_ns;
+    bool is_overdue = since_ns != 0 && replica_now_ns(replica) - since_ns >= operations_patience_ns(replica);
+    /* Only the next tick clears `leaderless_ns`, so it is still set just after an election. */
+    return is_overdue && !has_way_to_leader(replica);
+}
+
 /* Whether the operation waits for a leader until its commit timeout. After an unknown outcome it does, because ending
  * it early would only tell its client that the outcome is unknown. `waits_for_leader` has no effect on a node that is
  * starting or stopping. */
@@ -210,7 +230,7 @@ static void expire_queued(struct replica *replica, uint64_t now_ns)
 {
     struct operations *operations = replica->operations;
     uint64_t commit_ns = replica->options.commit_timeout_ms * NS_PER_MS;
-    uint64_t patience_ns = 2ull * replica->options.election_timeout_ms * NS_PER_MS;
+    uint64_t patience_ns = operations_patience_ns(replica);
     struct chain expired = {0};
     for (struct operation *operation = operation_of(operations->queued.first), *next; operation != NULL;
          operation = next) {
@@ -250,9 +270,7 @@ void operations_tick(struct replica *replica)
 {
     struct operations *operations = replica->operations;
     uint64_t now_ns = replica_now_ns(replica);
-    struct member *leader = replica_leader(replica);
-    bool can_forward = leader != NULL && member_reachable(leader) && feature_version_may_serve(replica);
-    bool served = can_forward || replica_leads(replica);
+    bool served = has_way_to_leader(replica);
     operations->leaderless_ns = served ? 0 : operations->leaderless_ns != 0 ? operations->leaderless_ns : now_ns;
     if (!served) {
         cancel_abandoned(replica);

@@ -52,6 +52,10 @@ void operation_answer(struct replica *replica, struct operation *operation, enum
 void operation_refuse(struct replica *replica, struct operation *operation, enum operation_status status);
 void operations_turn(struct replica *replica);
 void operations_tick(struct replica *replica);
+/* How long an operation or a read waits for a way to the leader: two election timeouts. */
+uint64_t operations_patience_ns(const struct replica *replica);
+/* Whether this node has had no way to a leader for `operations_patience_ns`, and still has none. */
+bool operations_are_cut_off(struct replica *replica);
 /* Returns the status for an operation or a read that has waited for a leader in vain. */
 enum operation_status operations_unserved_status(const struct replica *replica);
 void operations_leadership_lost(struct replica *replica);

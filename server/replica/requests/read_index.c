@@ -351,7 +351,7 @@ void reads_tick(struct replica *replica)
     struct reads *reads = replica->reads;
     uint64_t now_ns = replica_now_ns(replica);
     uint64_t leaderless_ns = replica->operations->leaderless_ns;
-    uint64_t patience_ns = 2ull * replica->options.election_timeout_ms * NS_PER_MS;
+    uint64_t patience_ns = operations_patience_ns(replica);
     if (leaderless_ns != 0 && now_ns - leaderless_ns >= patience_ns) {
         /* There has been no leader for two election timeouts. End the reads that have themselves waited that long. */
         answer_until(replica, &reads->waiting, now_ns + replica->options.commit_timeout_ms * NS_PER_MS - patience_ns);

@@ -294,6 +294,66 @@ static void wait_for_a_leader_ends_when_the_node_stops(void **state)
     cluster_close(&cluster);
 }
 
+static bool is_cut_off(void *node)
+{
+    return node_status(node).is_cut_off;
+}
+
+static bool has_way_to_leader(void *node)
+{
+    return !is_cut_off(node);
+}
+
+static void follower_that_only_hears_its_leader_is_ready_but_cut_off(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    struct node *leader = begin(&cluster, 3, 109);
+    struct node *follower = cluster_other(&cluster, leader);
+    sim_network_block(&cluster.world, follower->sim->index, leader->sim->index, true);
+    cluster_wait(&cluster, 30000, is_cut_off, follower, "the follower to be cut off");
+    assert_true(node_status(follower).ready);
+    assert_false(is_cut_off(leader));
+    struct ask ask;
+    ask_acquire(follower, &ask, "job", "agent", 60000);
+    ask_wait(&cluster, &ask);
+    assert_int_equal(ask.status, OPERATION_NO_LEADER);
+
+    sim_network_heal(&cluster.world);
+    cluster_wait(&cluster, 30000, has_way_to_leader, follower, "the follower to reach the leader");
+    ask_acquire(follower, &ask, "job", "agent", 60000);
+    ask_wait(&cluster, &ask);
+    assert_int_equal(ask.status, OPERATION_APPLIED);
+    cluster_close(&cluster);
+}
+
+static bool is_ready(void *node)
+{
+    return node_status(node).ready;
+}
+
+/* Otherwise an election would keep a node out of its load balancer for longer than it lasts. */
+static void node_is_cut_off_neither_early_in_an_election_nor_after_it(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    struct node *leader = begin(&cluster, 3, 110);
+    struct node *left = cluster_other(&cluster, leader);
+    for (unsigned i = 0; i < 3; i++) {
+        if (&cluster.nodes[i] != left) {
+            node_kill(&cluster.nodes[i], SIM_KILLED);
+        }
+    }
+    cluster_run(&cluster, 2 * CLUSTER_ELECTION_MS - 5);
+    assert_false(is_cut_off(left));
+    cluster_run(&cluster, 3000);
+    assert_true(is_cut_off(left));
+    node_start(leader);
+    cluster_wait(&cluster, 30000, is_ready, left, "an election");
+    assert_false(is_cut_off(left));
+    cluster_close(&cluster);
+}
+
 static void block(struct cluster *cluster, const struct node *from, bool out, bool in)
 {
     for (unsigned i = 0; i < cluster->n; i++) {
@@ -598,6 +658,8 @@ int main(void)
         cmocka_unit_test(without_a_leader_nothing_is_proposed_and_nothing_changed),
         cmocka_unit_test(wait_for_a_leader_ends_at_the_commit_timeout_and_delays_no_other_operation),
         cmocka_unit_test(wait_for_a_leader_ends_when_the_node_stops),
+        cmocka_unit_test(follower_that_only_hears_its_leader_is_ready_but_cut_off),
+        cmocka_unit_test(node_is_cut_off_neither_early_in_an_election_nor_after_it),
         cmocka_unit_test(entry_that_a_later_leader_commits_gets_its_true_answer),
         cmocka_unit_test(entry_that_was_replaced_is_unknown_at_once),
         cmocka_unit_test(undecided_entry_is_unknown_when_its_time_is_over),

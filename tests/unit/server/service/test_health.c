@@ -49,6 +49,9 @@ static void what_keeps_it_from_serving_is_a_503(void **state)
     struct rig rig;
     rig_open(&rig, LIMIT_REQUESTS);
     struct replica_status *status = &rig.replica.status;
+    status->is_cut_off = true;
+    assert_health(&rig,
+                  (struct wanted){503, "unavailable", "[\"no_leader: This node can't pass requests to the leader n2"});
     status->ready = false;
     status->applied_index = 7;
     status->commit_index = 9;
