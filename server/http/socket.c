@@ -15,6 +15,28 @@
 #include "base/socket_port.h"
 #include "http/socket.h"
 
+/* Sets the options that accepted sockets inherit. Returns 0, or −1 with errno.
+ *
+ * A host that loses power closes no connection, so its waiter would stay queued and be granted the lock. Keep-alive
+ * ends such a connection after a minute of silence. The times are libbaton's (client/lib/exchange.c). They are longer
+ * than those between nodes, because a waiter should keep its place through a network fault of 40 s. */
+static int listen_configure(int fd)
+{
+    static const struct {
+        int level, name, value;
+    } settings[] = {
+        {IPPROTO_TCP, TCP_NODELAY, 1},   {SOL_SOCKET, SO_KEEPALIVE, 1},
+        {IPPROTO_TCP, TCP_KEEPIDLE, 15}, /* seconds before the first probe */
+        {IPPROTO_TCP, TCP_KEEPINTVL, 5}, /* seconds between probes */
+        {IPPROTO_TCP, TCP_KEEPCNT, 9},
+    };
+    int rv = 0;
+    for (size_t i = 0; rv == 0 && i < sizeof settings / sizeof settings[0]; i++) {
+        rv = setsockopt(fd, settings[i].level, settings[i].name, &settings[i].value, sizeof settings[i].value);
+    }
+    return rv;
+}
+
 /* Listens on one address; the IPv6 wildcard also accepts IPv4. Returns the descriptor, or −1 with errno. */
 static int listen_on(const struct addrinfo *address)
 {
@@ -26,7 +48,7 @@ static int listen_on(const struct addrinfo *address)
     const int off = 0;
     int rv = setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
     if (rv == 0) {
-        rv = setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+        rv = listen_configure(fd);
     }
     if (rv == 0 && address->ai_family == AF_INET6) {
         rv = setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off);

@@ -11,8 +11,8 @@
 #include "base/slice.h"
 
 /* Opens a non-blocking listening socket on one address of `host`, or on all IPv4 and IPv6 addresses if `host` is empty.
- * Accepted sockets inherit TCP_NODELAY. `*bound_port` is the actual port, which matters for port 0. Returns
- * ERROR_LOCKED if the port is in use, and ERROR_NETWORK for other failures. */
+ * Accepted sockets inherit TCP_NODELAY and keep-alive. `*bound_port` is the actual port, which matters for port 0.
+ * Returns ERROR_LOCKED if the port is in use, and ERROR_NETWORK for other failures. */
 enum error listen_open(const char *host, uint16_t port, int *fd, uint16_t *bound_port, struct error_text *text)
     MUST_CHECK;
 

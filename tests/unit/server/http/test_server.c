@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <dirent.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
@@ -40,6 +41,35 @@ static void a_failure_to_listen_is_explained(void **state)
     assert_int_equal(open_on(&harness, "", http_port(harness.server), &text), ERROR_LOCKED);
     assert_int_equal(open_on(&harness, "192.0.2.1", 0, &text), ERROR_NETWORK);
     assert_non_null(strstr(text.text, "192.0.2.1"));
+    harness_close(&harness);
+}
+
+static int socket_option(int fd, int level, int name)
+{
+    int value = -1;
+    socklen_t len = sizeof value;
+    assert_int_equal(getsockopt(fd, level, name, &value, &len), 0);
+    return value;
+}
+
+/* The probes take a minute to find a dead host, so this checks only their settings. */
+static void an_accepted_connection_has_keep_alive(void **state)
+{
+    (void)state;
+    struct harness harness;
+    struct client client;
+    harness_open(&harness, NULL);
+    client_open(&client, &harness);
+    client_send(&client, PARK);
+    WAIT_FOR(&harness, harness.n_parked == 1);
+    int fd = harness.parked[0]->connection->fd;
+    assert_int_equal(socket_option(fd, SOL_SOCKET, SO_KEEPALIVE), 1);
+    assert_int_equal(socket_option(fd, IPPROTO_TCP, TCP_KEEPIDLE), 15);
+    assert_int_equal(socket_option(fd, IPPROTO_TCP, TCP_KEEPINTVL), 5);
+    assert_int_equal(socket_option(fd, IPPROTO_TCP, TCP_KEEPCNT), 9);
+    assert_int_equal(socket_option(fd, IPPROTO_TCP, TCP_USER_TIMEOUT), 0); /* it would override the count */
+    harness_answer_parked(&harness, 0, "done");
+    client_close(&client);
     harness_close(&harness);
 }
 
@@ -402,6 +432,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_failure_to_listen_is_explained),
+        cmocka_unit_test(an_accepted_connection_has_keep_alive),
         cmocka_unit_test(it_listens_where_it_is_told),
         cmocka_unit_test(it_sleeps_when_there_is_nothing_to_do),
         cmocka_unit_test(after_quiesce_what_is_under_way_is_answered_and_closed),
