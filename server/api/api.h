@@ -125,6 +125,7 @@ enum api_kind {
     API_KIND_FILE,   /* a file that is embedded in the program: the dashboard, /docs or the OpenAPI file */
 };
 enum api_kind api_route_kind(enum api_route route); /* API_KIND_LOCAL for API_ROUTE_NONE */
+bool api_route_is_health(enum api_route route);     /* /health, /health/live or /health/ready */
 
 /* The role that a route requires if API tokens are enabled. Each role includes those before it. */
 enum api_access {

@@ -149,9 +149,9 @@ const char *api_route_path(struct slice path)
 
 /* The health routes accept what monitors send. They treat OPTIONS, the default method of haproxy's check, as GET. They
  * also ignore the query, to which uptime monitors add a parameter that defeats caches. */
-static bool is_health(const struct api_route_row *row)
+bool api_route_is_health(enum api_route route)
 {
-    return row->route == API_HEALTH || row->route == API_HEALTH_LIVE || row->route == API_HEALTH_READY;
+    return route == API_HEALTH || route == API_HEALTH_LIVE || route == API_HEALTH_READY;
 }
 
 /* HEAD is treated as GET (RFC 9110), and the HTTP server leaves out the body. */
@@ -159,7 +159,7 @@ static bool takes_method(const struct api_route_row *row, struct slice method)
 {
     return slice_equal(method, slice_of(row->method)) ||
            (slice_equal(method, slice_of("HEAD")) && strcmp(row->method, "GET") == 0) ||
-           (slice_equal(method, slice_of("OPTIONS")) && is_health(row));
+           (slice_equal(method, slice_of("OPTIONS")) && api_route_is_health(row->route));
 }
 
 /* Returns the row that matches the method and the path, or NULL. */
@@ -183,7 +183,7 @@ static bool refuse_route(struct slice path, struct api_answer *answer)
         if (path_matches(path, rows[i].path, &name)) {
             len += (size_t)snprintf(answer->allow + len, API_ALLOW_BYTES - len, "%s%s%s%s", len == 0 ? "" : ", ",
                                     rows[i].method, strcmp(rows[i].method, "GET") == 0 ? ", HEAD" : "",
-                                    is_health(&rows[i]) ? ", OPTIONS" : "");
+                                    api_route_is_health(rows[i].route) ? ", OPTIONS" : "");
             CHECK(len < API_ALLOW_BYTES);
         }
     }
@@ -292,7 +292,7 @@ bool api_parse(const struct api_input *input, struct arena *arena, struct api_re
         return fleetlock_parse(input, arena, request, answer);
     }
     return parse_subject(row, name, arena, request, answer) &&
-           (is_health(row) || query_parse(input, row, request, answer)) && parse_key(input, request, answer) &&
-           parse_origin(input, arena, &request->origin, answer) && body_parse(input, arena, request, answer) &&
-           fleetlock_check_timetable(input, request, answer);
+           (api_route_is_health(row->route) || query_parse(input, row, request, answer)) &&
+           parse_key(input, request, answer) && parse_origin(input, arena, &request->origin, answer) &&
+           body_parse(input, arena, request, answer) && fleetlock_check_timetable(input, request, answer);
 }

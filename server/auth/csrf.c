@@ -4,7 +4,8 @@
  *
  * Browsers send Sec-Fetch-Site, -Mode and -Dest together, so Sec-Fetch-Mode alone never indicates a browser. They send
  * them only to secure origins (HTTPS or loopback). Elsewhere, a browser is recognized by Origin, which it sends with
- * every write, or by User-Agent. */
+ * every write. That leaves only User-Agent for a read. It is a weak sign, because PowerShell and many uptime monitors
+ * also call themselves Mozilla, so it counts only where a rebound page could otherwise read something of value. */
 #include "auth/csrf.h"
 
 #include <string.h>
@@ -110,11 +111,19 @@ static bool is_same_origin(const struct csrf_headers *headers, struct slice host
            (origin_authority(headers->origin).len > 0 && slice_equal(headers->origin, headers->page_origin));
 }
 
+static bool user_agent_is_browser(struct slice agent)
+{
+    static const char powershell[] = "PowerShell/";
+    return slice_begins_nocase(agent, "Mozilla/") &&
+           memmem(agent.base, agent.len, powershell, strlen(powershell)) == NULL;
+}
+
 const char *csrf_refuse(const struct csrf_headers *headers, const struct slice *hosts, size_t n_hosts)
 {
     bool has_origin = slice_is_present(headers->origin);
     struct slice host = slice_is_present(headers->host) ? headers->host : slice_of("");
-    bool from_browser = has_origin || headers->has_sec_fetch || slice_begins_nocase(headers->user_agent, "Mozilla/");
+    bool from_browser = has_origin || headers->has_sec_fetch ||
+                        (!headers->is_write_or_health && user_agent_is_browser(headers->user_agent));
     if (!from_browser) {
         return NULL;
     }

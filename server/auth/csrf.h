@@ -24,6 +24,7 @@ struct csrf_headers {
      * request changes nothing, and the other site can't read the response. */
     bool opens_page;
     bool loads_asset; /* the request is for a public script, style sheet or image, so Origin need not match Host */
+    bool is_write_or_health; /* the request is a write or a health check, so User-Agent is ignored */
 };
 
 /* Returns NULL if the request is allowed, and otherwise the error message. `hosts` lists the names, besides IP

@@ -64,6 +64,7 @@ static const char *request_refuse_browser(const struct request *request)
     size_t sites;
     size_t modes;
     struct slice mode = exchange_header(exchange, "Sec-Fetch-Mode", &modes);
+    enum api_route route = request->parsed.route;
     struct csrf_headers headers = {
         .host = exchange_header(exchange, "Host", &hosts),
         .origin = exchange_header(exchange, "Origin", &origins),
@@ -71,8 +72,9 @@ static const char *request_refuse_browser(const struct request *request)
         .sec_fetch_site = exchange_header(exchange, "Sec-Fetch-Site", &sites),
         .user_agent = exchange_header(exchange, "User-Agent", NULL),
         .has_sec_fetch = exchange_count_headers(exchange, "Sec-Fetch-") > modes,
-        .opens_page = api_route_kind(request->parsed.route) == API_KIND_FILE && slice_equal(mode, slice_of("navigate")),
-        .loads_asset = request->parsed.route == API_ASSET,
+        .opens_page = api_route_kind(route) == API_KIND_FILE && slice_equal(mode, slice_of("navigate")),
+        .loads_asset = route == API_ASSET,
+        .is_write_or_health = api_route_kind(route) == API_KIND_WRITE || api_route_is_health(route),
     };
     headers.ambiguous = hosts > 1 || origins > 1 || sites > 1;
     const struct service *service = request->service;

@@ -237,7 +237,7 @@ def test_foreign_web_pages_are_refused():
             {"Origin": "http://evil.example"},
             {"Origin": "null"},
             {"Sec-Fetch-Site": "cross-site"},
-            {"Host": "evil.example", "User-Agent": "Mozilla/5.0"},
+            {"Host": "evil.example", "Origin": "http://evil.example", "User-Agent": "Mozilla/5.0 PowerShell/7.4.0"},
             {"Host": "evil.example:7420", "Origin": "http://evil.example:7420", "Sec-Fetch-Site": "same-origin"},
         ):
             answer = node.request("POST", f"/locks/{schedule}", {"holder": "h", "ttl_ms": 60000}, headers)

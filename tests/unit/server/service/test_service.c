@@ -654,6 +654,46 @@ static void fetch_metadata_other_than_the_mode_tells_a_browser(void **state)
     rig_close(&f);
 }
 
+static void a_user_agent_tells_a_browser_only_on_a_read_of_data(void **state)
+{
+    (void)state;
+    static const char mozilla[] = "Mozilla/5.0 (compatible; Monitor/2.0)";
+    static const struct {
+        const char *method, *path, *agent;
+        bool is_refused;
+    } rows[] = {
+        {"GET", "/locks", mozilla, true},
+        {"HEAD", "/locks/a", mozilla, true},
+        {"GET", "/metrics", mozilla, true},
+        {"GET", "/cluster", mozilla, true},
+        {"GET", "/cluster/backup", mozilla, true},
+        {"GET", "/events", mozilla, true},
+        {"GET", "/", mozilla, true},
+        {"GET", "/health", mozilla, false},
+        {"HEAD", "/health/live", mozilla, false},
+        {"OPTIONS", "/health/ready", mozilla, false},
+        {"DELETE", "/schedules/a", mozilla, false},
+        {"GET", "/locks", "Mozilla/5.0 (Windows NT 10.0; en-US) PowerShell/7.4.0", false},
+        {"GET", "/locks", "Mozilla/5.0 (Windows NT; en-US) WindowsPowerShell/5.1.20348", false},
+    };
+    struct rig f;
+    rig_open(&f, LIMIT_REQUESTS);
+    service_detach(f.service); /* so a request that passes gets its response at once */
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct exchange exchange;
+        exchange_open(&exchange, rows[i].method, rows[i].path, "");
+        exchange.headers[0].value = "locks.example";
+        exchange_add_header(&exchange, "User-Agent", rows[i].agent);
+        service_request(f.service, &exchange);
+        bool has_passed = exchange.status == 200 || exchange.status == 503;
+        if (rows[i].is_refused ? exchange.status != 403 : !has_passed) {
+            fail_msg("row %zu: %u", i, exchange.status);
+        }
+        exchange_close(&exchange);
+    }
+    rig_close(&f);
+}
+
 static void past_the_bound_of_requests_it_is_overloaded(void **state)
 {
     (void)state;
@@ -764,6 +804,7 @@ int main(void)
         cmocka_unit_test(wrong_and_foreign_requests_are_answered_at_once),
         cmocka_unit_test(a_request_has_a_bound_of_memory),
         cmocka_unit_test(fetch_metadata_other_than_the_mode_tells_a_browser),
+        cmocka_unit_test(a_user_agent_tells_a_browser_only_on_a_read_of_data),
         cmocka_unit_test(past_the_bound_of_requests_it_is_overloaded),
         cmocka_unit_test(a_stopping_service_refuses_and_gives_nothing_back),
         cmocka_unit_test(the_leaders_address_is_looked_up_again_when_told_and_after_a_second),
