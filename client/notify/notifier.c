@@ -28,7 +28,6 @@ enum {
     /* The polling interval grows by 1 ms for this many jobs or hosts read, so that long lists are read less often. */
     POLL_ROWS_PER_MS = 10,
     STANDBY_DELAY_MS = 100,
-    HEARTBEAT_MS = 60000,
 };
 
 /* The content of the message that is being sent to a receiver, kept so that it can be recorded once it is accepted. */

@@ -9,7 +9,7 @@
 #include "lib/secret.h"
 #include "notify/message.h"
 
-enum { RETRY_FIRST_MS = 1000, RETRY_MAX_MS = 30000, RETRY_AFTER_MAX_MS = 3600000 };
+enum { RETRY_FIRST_MS = 1000, RETRY_MAX_MS = 30000, RETRY_AFTER_MAX_MS = 3600000, HEARTBEAT_MS = 60000 };
 
 struct attempt {
     bool is_accepted;

@@ -87,9 +87,22 @@ static bool response_says_too_long(const struct response *response)
     return false;
 }
 
-/* Fills `receiver->attempt` from the result of the request. A 2xx status means that the message was accepted, even if
- * the rest of the response never arrives. Only libcurl's generic error texts are used, because its detailed ones would
- * reveal the URL's host. */
+/* healthchecks.io responds with status 200 even if it hasn't recorded a ping, and says so only in the body. Returns the
+ * explanation for such a response, and NULL for any other. */
+static const char *response_explain_ignored(const struct response *response)
+{
+    if (strstr(response->bytes, "OK (not found)") == response->bytes) {
+        return "OK (not found): the service has no check with this URL";
+    }
+    if (strstr(response->bytes, "OK (rate limited)") == response->bytes) {
+        return "OK (rate limited): the service has ignored the request, because the check gets too many";
+    }
+    return NULL;
+}
+
+/* Fills `receiver->attempt` from the result of the request. A 2xx status normally means that the message was accepted,
+ * even if the rest of the response never arrives. Only libcurl's generic error texts are used, because its detailed
+ * ones would reveal the URL's host. */
 static void webhook_judge(CURL *easy, CURLcode code, const char *url, const struct response *response,
                           struct receiver *receiver)
 {
@@ -98,6 +111,12 @@ static void webhook_judge(CURL *easy, CURLcode code, const char *url, const stru
     curl_off_t retry_after = 0;
     (void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
     (void)curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &retry_after);
+    const char *ignored = response_explain_ignored(response);
+    if (ignored != NULL) {
+        (void)snprintf(attempt->error, sizeof attempt->error, "HTTP status %ld: %s", status, ignored);
+        attempt->retry_after_ms = HEARTBEAT_MS; /* quick retries would exceed the limit of 5 pings a minute */
+        return;
+    }
     attempt->is_accepted = status / 100 == 2;
     attempt->is_too_large = status == 400 || status == 413 || status == 422 || response_says_too_long(response);
     if (retry_after > 0) {

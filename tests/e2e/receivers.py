@@ -56,6 +56,7 @@ class Webhook:
         self.messages: list[dict[str, Any]] = []  # those that it accepted
         self.attempts: list[float] = []  # when each POST arrived, by time.monotonic()
         self.pings = 0
+        self.ping_response = b"OK"  # the body; the status is always 200, as at healthchecks.io
         self.faults: list[str] = []
         self.secret = f"T0/B0/{os.urandom(12).hex()}"
         self._closed = threading.Event()
@@ -66,6 +67,7 @@ class Webhook:
                 webhook.pings += 1
                 self.send_response(200)
                 self.end_headers()
+                self.wfile.write(webhook.ping_response)
 
             def do_POST(self) -> None:
                 webhook._serve(self)

@@ -41,6 +41,18 @@ def test_the_sample_and_receivers_that_refuse_it() -> None:
         check(code == REFUSED and why in error, f"{code}: {error}")
 
 
+def test_a_heartbeat_that_was_not_recorded_fails() -> None:
+    client = Client(no_proxy="127.0.0.1")
+    with Webhook() as switch:
+        command = ("notify", "--test", "--command", "cat", "--heartbeat-file", switch.url_file)
+        for switch.ping_response in (b"OK (not found)", b"OK (rate limited)\n"):
+            code, out, error = client.run(*command)
+            check(code == REFUSED and switch.ping_response.decode().strip() in error, f"{code}: {error}")
+            check("heartbeat: sent" not in out, out)
+        for switch.ping_response in (b"", b"Created", b'{"ok":true,"previous":"not found"}'):
+            check("heartbeat: sent" in client.done(*command), f"{switch.ping_response!r} is a success")
+
+
 def test_the_format_decides_the_body() -> None:
     with Recorder() as recorder:
         path = pathlib.Path(harness.ROOT, unique("url"))
