@@ -8309,8 +8309,8 @@ paths:
       - monitoring
       summary: Check the node's health
       description: Returns 200 if the node knows a leader and has applied everything that was committed when it started, otherwise 503.
-        `reasons` lists why it is unavailable, and any other problems. Query parameters are ignored, here and in the other two health
-        checks.
+        It is also 503 once the node has had no connection to that leader for two election timeouts. `reasons` lists why it is unavailable,
+        and any other problems. Query parameters are ignored, here and in the other two health checks.
       security: []
       responses:
         '200':
@@ -9388,7 +9388,8 @@ components:
         wait_ms:
           description: |-
             How long to wait, at most an hour, instead of getting `lock_held`, `group_full` or `cooling_down`. Any other error is
-            returned at once, also during the wait. Closing the connection cancels the wait.
+            returned at once, also during the wait. Closing the connection cancels the wait. So does a minute in which
+            the client's host doesn't respond to TCP keep-alive.
 
             - **After a wait, renew at once**, and count the TTL from before that renewal. You cannot tell when during the wait
               the TTL began.
@@ -11551,7 +11552,7 @@ components:
             Why the node is unavailable, and any other problems, each as `CODE: SENTENCE`. Reasons that make it unavailable:
             - `starting`, `stopping`: the process is starting or shutting down;
             - `waiting`: the cluster is bootstrapping, or this node has not joined it yet;
-            - `no_leader`: no leader is known;
+            - `no_leader`: no leader is known, or the node hasn't reached it for two election timeouts;
             - `catching_up`: the node hasn't yet applied everything that was committed when it started.
 
             Reasons that make it `degraded`:
@@ -11650,7 +11651,7 @@ components:
             In a health report: Why the node is unavailable, and any other problems, each as `CODE: SENTENCE`. Reasons that make it unavailable:
             - `starting`, `stopping`: the process is starting or shutting down;
             - `waiting`: the cluster is bootstrapping, or this node has not joined it yet;
-            - `no_leader`: no leader is known;
+            - `no_leader`: no leader is known, or the node hasn't reached it for two election timeouts;
             - `catching_up`: the node hasn't yet applied everything that was committed when it started.
 
             Reasons that make it `degraded`:

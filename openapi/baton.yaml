@@ -177,7 +177,9 @@ info:
     - **Paths.** `/docs/` redirects to `/docs` (308). Any other path that is not described gets 404 `not_found`.
     - **Browsers.** A cross-site request gets 403 `forbidden`. So does a browser that reaches the node under a name that is not
       the node's own; `--allow-host` adds names. A page behind a proxy that replaces `Host` sends its own origin in
-      `Baton-Origin`. Its `Origin` must then be the same, and have an allowed name.
+      `Baton-Origin`. Its `Origin` must then be the same, and have an allowed name. A browser is recognized by `Origin` or
+      `Sec-Fetch-*`. On reads other than the health checks, a `User-Agent` that begins with `Mozilla/` and lacks `PowerShell/`
+      also counts.
     - **A busy node** reserves some connections for short requests. Waiting acquires, event streams and backups that would need
       those get 503 `overloaded`. Idle or slow connections are closed to make room for new ones.
     - **Admin writes** are recorded in [`GET /actions`](#listActions). If the body has no `actor` or `reason`, send them
@@ -3231,8 +3233,8 @@ paths:
       summary: Check the node's health
       description: >-
         Returns 200 if the node knows a leader and has applied everything that was committed when it started, otherwise 503.
-        `reasons` lists why it is unavailable, and any other problems. Query parameters are ignored, here and in the other two
-        health checks.
+        It is also 503 once the node has had no connection to that leader for two election timeouts. `reasons` lists why it is
+        unavailable, and any other problems. Query parameters are ignored, here and in the other two health checks.
       responses:
         "200": {$ref: "#/components/responses/HealthServing"}
         "400": {$ref: "#/components/responses/UnwantedBody"}
@@ -5207,7 +5209,8 @@ components:
         wait_ms:
           description: |
             How long to wait, at most an hour, instead of getting `lock_held`, `group_full` or `cooling_down`. Any other error is
-            returned at once, also during the wait. Closing the connection cancels the wait.
+            returned at once, also during the wait. Closing the connection cancels the wait. So does a minute in which
+            the client's host doesn't respond to TCP keep-alive.
 
             - **After a wait, renew at once**, and count the TTL from before that renewal. You cannot tell when during the wait
               the TTL began.
@@ -8779,7 +8782,7 @@ components:
             Why the node is unavailable, and any other problems, each as `CODE: SENTENCE`. Reasons that make it unavailable:
             - `starting`, `stopping`: the process is starting or shutting down;
             - `waiting`: the cluster is bootstrapping, or this node has not joined it yet;
-            - `no_leader`: no leader is known;
+            - `no_leader`: no leader is known, or the node hasn't reached it for two election timeouts;
             - `catching_up`: the node hasn't yet applied everything that was committed when it started.
 
             Reasons that make it `degraded`:
