@@ -77,8 +77,11 @@ static void job_add_firing(struct history *history, struct firing firing)
     firing.closes_ms = firing.due_ms + spec_find_window(spec, firing.id);
     firing.settled_until_ms = spans_find_end(job->settled, firing.due_ms);
     for (int i = 0; i < MACHINES_MAX; i++) {
-        firing.turns[i] =
-            (struct turn){.granted_ms = NEVER, .succeeded_ms = NEVER, .recorded_ms = NEVER, .cancelled_ms = NEVER};
+        firing.turns[i] = (struct turn){.granted_ms = NEVER,
+                                        .succeeded_ms = NEVER,
+                                        .recorded_ms = NEVER,
+                                        .cancelled_ms = NEVER,
+                                        .shared_ms = NEVER};
     }
     for (int host = 0; host < history->journal->machine_count; host++) {
         const struct fact *listed = &job->members[host].listed;

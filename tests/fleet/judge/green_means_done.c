@@ -246,7 +246,7 @@ static void turn_judge_retries(const struct verdict *verdict, const struct firin
     struct spans awaited = turn_find_awaited_retries(history, firing, index);
     spans_truncate(&awaited, time_min(time_min(turn->recorded_ms, turn->cancelled_ms), firing->closes_ms));
     if (awaited.count > 0) {
-        spans_truncate(&awaited, turn_find_successor(history, firing, index));
+        spans_truncate(&awaited, time_min(turn_find_successor(history, firing, index), turn->shared_ms));
         turn_judge_problem(verdict, firing, index, "late-retry", awaited);
     }
 }
@@ -269,7 +269,7 @@ static void turn_judge_outcome(const struct verdict *verdict, const struct firin
         return;
     }
     struct arena *arena = history->arena;
-    int64_t until_ms = turn_find_successor(history, firing, index);
+    int64_t until_ms = time_min(turn_find_successor(history, firing, index), turn->shared_ms);
     if (turn->attempts > 0) {
         turn_judge_problem(verdict, firing, index, "failed", spans_make(arena, turn_find_end(firing, index), until_ms));
         return;

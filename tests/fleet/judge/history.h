@@ -91,6 +91,7 @@ struct turn {
     int64_t success_granted_ms; /* when the last such attempt was granted; 0: none */
     int64_t recorded_ms;
     int64_t cancelled_ms; /* the first `baton stop` within the window */
+    int64_t shared_ms;    /* when a firing that may share its run was recorded as a success (seen_triggers.c) */
 };
 
 /* A firing that came due while the hosts agreed on its job's definition. */
@@ -213,10 +214,11 @@ void hosts_derive(struct history *history);
 void jobs_derive(struct history *history);
 void grants_derive(struct history *history);
 void firings_derive(struct history *history);
+void probes_derive(struct history *history);
+void seen_triggers_derive(struct history *history);
 void halts_derive(struct history *history);
 void holds_derive(struct history *history);
 void stages_derive(struct history *history);
-void probes_derive(struct history *history);
 
 /* The action of an entry if it has this verb and took effect, or else NULL. */
 const struct action *entry_find_action(const struct journal_entry *entry, enum verb verb);
@@ -225,6 +227,9 @@ const struct action *entry_find_action(const struct journal_entry *entry, enum v
  * a pause. fact_end is for one that ends the state. */
 void fact_begin(const struct history *history, struct fact *fact, const struct journal_entry *entry);
 void fact_end(struct fact *fact, const struct journal_entry *entry);
+
+/* Whether the command line has the option `--seen`. */
+bool command_has_seen(const char *line);
 
 /* Whether an action on a job covers this host. */
 bool action_covers_host(const struct history *history, const struct action *action, int host);

@@ -44,7 +44,7 @@ static bool turn_is_omitted(const struct history *history, const struct firing *
 static int firing_find_unfinished(const struct history *history, const struct firing *firing, int64_t at_ms)
 {
     for (int i = 0; i < MACHINES_MAX; i++) {
-        if (firing->turns[i].is_owed && firing->turns[i].succeeded_ms > at_ms &&
+        if (firing->turns[i].is_owed && time_min(firing->turns[i].succeeded_ms, firing->turns[i].shared_ms) > at_ms &&
             turn_find_later_success(history, firing, i, true) > at_ms && !turn_is_omitted(history, firing, i, at_ms)) {
             return i;
         }

@@ -13,10 +13,11 @@ struct judge_counts judge_journal(const struct journal *journal,
     jobs_derive(history);
     grants_derive(history);
     firings_derive(history);
+    probes_derive(history);
+    seen_triggers_derive(history);
     halts_derive(history);
     holds_derive(history);
     stages_derive(history);
-    probes_derive(history);
 
     const struct verdict verdict = {history, report, context};
     struct judge_counts counts = {0};
@@ -33,6 +34,7 @@ struct judge_counts judge_journal(const struct journal *journal,
     reboot_alerts_judge(&verdict);
     named_hosts_judge(&verdict);
     safe_advice_judge(&verdict);
+    seen_triggers_judge(&verdict);
     advice_judge(&verdict, &counts);
     somebody_is_told_judge(&verdict);
     news_judge(&verdict);

@@ -48,7 +48,7 @@ static void turn_judge_start(const struct verdict *verdict, const struct firing 
         return;
     }
     struct chance chance = turn_find_chance(history, firing, index, true);
-    if (chance.at_ms == NEVER) {
+    if (chance.at_ms >= turn->shared_ms) {
         return;
     }
     struct breach breach = {.rule = "4.firing-not-started",
@@ -99,7 +99,8 @@ static void grant_judge_retry(const struct verdict *verdict, const struct grant 
     }
     for (int i = 0; i < history->journal->machine_count; i++) {
         int64_t at_ms = machine_find_chance(history, firing, i, run->unlocked_ms + firing->spec->retry_delay_ms);
-        if (turn_has_machine(history, firing, index, i) && at_ms < retry_find_patience(history, grant, i)) {
+        if (turn_has_machine(history, firing, index, i) &&
+            at_ms < time_min(turn->shared_ms, retry_find_patience(history, grant, i))) {
             struct breach breach = breach_make_for_grant("4.attempt-not-used", grant, firing->due_ms);
             breach.machine = i;
             breach.at_ms = at_ms;
@@ -121,8 +122,9 @@ static void grant_judge_retry(const struct verdict *verdict, const struct grant 
 static bool host_is_waiting(const struct history *history, const struct firing *firing, int host, int64_t at_ms)
 {
     const struct turn *turn = &firing->turns[host];
-    if (!turn->is_owed || turn->granted_ms <= at_ms + NOTICE_MS || turn->cancelled_ms <= at_ms ||
-        history->hosts[host].cloned.count > 0 || at_ms >= firing_find_patience(history, firing, host)) {
+    if (!turn->is_owed || turn->granted_ms <= at_ms + NOTICE_MS ||
+        time_min(turn->cancelled_ms, turn->shared_ms) <= at_ms || history->hosts[host].cloned.count > 0 ||
+        at_ms >= firing_find_patience(history, firing, host)) {
         return false;
     }
     unsigned holds = HOLDS_ALL & ~(HOLD_BIT(HOLD_PARALLEL) | HOLD_BIT(HOLD_GROUP) | HOLD_BIT(HOLD_REBOOT));

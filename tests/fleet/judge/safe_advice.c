@@ -71,10 +71,12 @@ static bool grant_was_awaited(const struct history *history, const struct grant 
            !spans_touch(machine->mistimed, firing->due_ms, run->granted_ms);
 }
 
-/* `--remaining` leaves out the hosts that are going to run. Excuse: remaining. */
+/* `--remaining` leaves out the hosts that are going to run. seen_triggers.c judges `--seen`.
+ * Excuse: remaining, safe-when-typed. */
 static bool command_adds_run(const struct command *command)
 {
-    return command_is(command, "trigger") && command->job != NONE && strstr(command->line, "--remaining") == NULL;
+    return command_is(command, "trigger") && command->job != NONE && strstr(command->line, "--remaining") == NULL &&
+           !command_has_seen(command->line);
 }
 
 static bool command_repeats_waiting_run(const struct history *history, const struct command *command, int64_t at_ms)

@@ -23,7 +23,8 @@ static bool member_is_waiting(const struct history *history, const struct firing
     const struct job *job = &history->jobs[firing->job];
     const struct turn *turn = &firing->turns[host];
     int64_t from_ms = firing->due_ms - EDGE_MS;
-    return turn->is_owed && turn->granted_ms > at_ms && turn->cancelled_ms > at_ms + EDGE_MS &&
+    return turn->is_owed && turn->granted_ms > at_ms &&
+           time_min(turn->cancelled_ms, turn->shared_ms) > at_ms + EDGE_MS &&
            spans_cover(job->members[host].listed.surely, from_ms, at_ms) &&
            !spans_contain(job->members[host].missing.possibly, at_ms) &&
            !turn_is_left_out(history, firing, host, at_ms);

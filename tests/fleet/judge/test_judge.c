@@ -1133,6 +1133,31 @@ static void advice_triggers_during_retry(struct builder *builder, bool is_broken
     advise(builder, 70, 75, "baton trigger job");
 }
 
+/* The first success of the trigger and the waiting firing is enough. */
+static void add_shared_run(struct builder *builder, bool trigger_is_first, bool runs_twice)
+{
+    builder->job->window_ms = HOUR_MS;
+    advise(builder, 65, 71, "baton trigger job --seen 0");
+    struct action *action = add_advice(builder, 70, VERB_TRIGGER);
+    action->line = builder_copy_text(builder, "baton trigger job --seen 0");
+    action->trigger = 1;
+    const struct firing_id firings[] = {{.planned_ms = minute(DUE)}, {.trigger = 1}};
+    add_run(builder, JOB, A, 71, 72, COMMAND_SUCCEEDED)->firing = firings[trigger_is_first];
+    if (runs_twice) {
+        add_run(builder, JOB, B, 80, 81, COMMAND_SUCCEEDED)->firing = firings[!trigger_is_first];
+    }
+}
+
+static void firing_follows_seen_trigger(struct builder *builder, bool is_broken)
+{
+    add_shared_run(builder, true, is_broken);
+}
+
+static void seen_trigger_follows_firing(struct builder *builder, bool is_broken)
+{
+    add_shared_run(builder, false, is_broken);
+}
+
 static void advice_ends_freeze(struct builder *builder, bool is_broken)
 {
     add_action(builder, 50, VERB_FREEZE, NONE, NONE);
@@ -1578,6 +1603,8 @@ static const struct test_case cases[] = {
     CASE(advice_triggers_waiting_retry, "5.advice-runs-job-twice", "next-is-trigger"),
     CASE(advice_triggers_late_retry, "5.advice-repeats-retry", "next-is-trigger"),
     CASE(advice_triggers_during_retry, "5.advice-repeats-retry", "next-is-trigger"),
+    CASE(firing_follows_seen_trigger, "5.advice-runs-job-twice", "shared-run"),
+    CASE(seen_trigger_follows_firing, "5.advice-runs-job-twice", "shared-run"),
     CASE(advice_ends_freeze, "5.advice-defeats-pause", "next-is-resume"),
     CASE(advice_forces_paused_job, "5.advice-defeats-pause", "next-is-trigger"),
     CASE(advice_undrains_spare_host, "5.advice-defeats-drain", "next-is-undrain"),

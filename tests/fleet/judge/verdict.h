@@ -62,6 +62,7 @@ void false_alarms_judge(const struct verdict *verdict, struct judge_counts *coun
 void reboot_alerts_judge(const struct verdict *verdict);
 void named_hosts_judge(const struct verdict *verdict);
 void safe_advice_judge(const struct verdict *verdict);
+void seen_triggers_judge(const struct verdict *verdict);
 void advice_judge(const struct verdict *verdict, struct judge_counts *counts);
 void news_judge(const struct verdict *verdict);
 
