@@ -5880,6 +5880,7 @@ components:
           format: int64
           minimum: 0
           maximum: 9007199254740991
+          examples: [0]
     AckRequest:
       type: object
       additionalProperties: false

@@ -137,7 +137,7 @@ static void only_optional_fields_accept_null(void **state)
             }
         }
     }
-    assert_int_equal(nullable, 81);
+    assert_int_equal(nullable, 82);
 }
 
 /* ---- responses ---- */
