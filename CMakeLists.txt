@@ -3,7 +3,7 @@ if(NOT CMAKE_SOURCE_DIR STREQUAL CMAKE_CURRENT_SOURCE_DIR)
     return()
 endif()
 
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.25...4.4)
 project(baton VERSION 1.1.0 LANGUAGES C)
 
 set(CMAKE_C_STANDARD 11)
@@ -40,7 +40,7 @@ if(BATON_TESTS AND BATON_CLIENT_ONLY)
     message(FATAL_ERROR "The tests need the server: turn BATON_TESTS off for a client-only or static build")
 elseif(BATON_TESTS)
     enable_language(CXX) # client/lib/cpp/baton.hpp
-    set(CMAKE_CXX_STANDARD 17)
+    set(CMAKE_CXX_STANDARD 23)
     set(CMAKE_CXX_STANDARD_REQUIRED ON)
 else()
     # ctest reads this file. Without it, ctest would find no tests and report success.
