@@ -139,7 +139,9 @@ static enum verdict judge_schedule(struct contract_model *model, struct contract
     }
     bool is_omitted = question.omits_paused_hosts && verdict > SUCCEEDED && !is_locked(schedule, record, instant_s) &&
                       is_left_to_pause(model, schedule, record);
-    return is_omitted ? DRAINED : verdict;
+    bool is_resumed = is_omitted && !model_has_host_pause(model, schedule) && model_firing_is(record, "open") &&
+                      !model_firing_is_granted(record) && !record->is_given_up;
+    return is_resumed ? PENDING : is_omitted ? DRAINED : verdict;
 }
 
 struct judgement {

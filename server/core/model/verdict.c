@@ -127,13 +127,20 @@ static bool has_joined_since(const struct schedule_draft *draft, const struct ev
     return image->rolling.participation != PARTICIPATION_NONE && is_new;
 }
 
-/* `record` may be NULL. */
-static bool is_omitted_for_pause(const struct firing_image *record, const struct verdict_query *query)
+/* Corrects the `verdict` of a participant that has not succeeded, if its host is or was paused. `record` may be NULL. */
+static enum parent_verdict verdict_with_host_pause(const struct firing_image *record, const struct verdict_query *query,
+                                                   enum parent_verdict verdict)
 {
     if (!query->omits_paused_host || (record != NULL && (record->attempts > 0 || record->is_forced))) {
-        return false;
+        return verdict;
     }
-    return query->has_host_pause || (record != NULL && firing_is_host_paused(record));
+    if (query->has_host_pause) {
+        return PARENT_DRAINED;
+    }
+    if (record == NULL || !firing_is_host_paused(record)) {
+        return verdict;
+    }
+    return firing_is_to_come(record) ? PARENT_PENDING : PARENT_DRAINED; /* the pause has ended */
 }
 
 enum parent_verdict verdict_on_firing(struct schedule_draft *draft, const struct verdict_query *query)
@@ -151,7 +158,7 @@ enum parent_verdict verdict_on_firing(struct schedule_draft *draft, const struct
     if (is_running) {
         return PARENT_PENDING;
     }
-    return verdict < PARENT_SUCCEEDED && is_omitted_for_pause(found.record, query) ? PARENT_DRAINED : verdict;
+    return verdict < PARENT_SUCCEEDED ? verdict_with_host_pause(found.record, query, verdict) : verdict;
 }
 
 uint64_t verdict_newest_trigger(struct schedule_draft *draft, int64_t since_s)

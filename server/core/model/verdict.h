@@ -22,7 +22,7 @@ struct verdict_query {
      * decides, if there is one. In all other cases, the parent's newest trigger decides. */
     bool prefers_earlier_trigger;
     /* A participant that has not tried the firing need not run it (PARENT_DRAINED) if its host has a pause of its own,
-     * or if the record shows such a pause. A forced trigger must run all the same. */
+     * or has lost its turn to such a pause. A forced trigger must run all the same. */
     bool omits_paused_host;
     bool has_host_pause;
 };

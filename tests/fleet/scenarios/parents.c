@@ -154,6 +154,20 @@ SCENARIO(a_child_goes_on_once_the_absent_host_that_it_waits_for_is_paused)
     expect_runs("compact@a 03:00 on a at 03:00", "report 03:00 on a at 03:20..03:21");
 }
 
+SCENARIO(a_child_waits_for_a_resumed_host_that_has_not_asked_again_yet)
+{
+    struct agent *resumed = start_round_and_child("window: 2h, on_error: continue", "window: 1h");
+    pause_job("compact@b");
+    advance_to("03:01");
+    agent_stop(resumed);
+    resume_job("compact@b");
+    advance_to("03:06");
+    agent_launch(resumed);
+    advance_to("03:15");
+    expect_runs("compact@a 03:00 on a at 03:00", "compact@b 03:00 on b at 03:06",
+                "report 03:00 on any at 03:11..03:11:10");
+}
+
 SCENARIO(a_pause_does_not_excuse_a_host_that_has_failed)
 {
     start_round_and_child("on_error: continue", "window: 1h");
