@@ -24,6 +24,16 @@ enum {
     PROGRESS_BYTES = 2048,
 };
 
+static json_t *firings_find(const json_t *firings, const char *occurrence)
+{
+    for (size_t i = 0; i < json_array_size(firings); i++) {
+        if (result_has_string(json_array_get(firings, i), "occurrence", occurrence)) {
+            return json_array_get(firings, i);
+        }
+    }
+    return NULL;
+}
+
 /* Sleeps for `delay_ms`, and then reads the present state of the firing or round `opened`. Returns a new reference, or
  * NULL after reporting an error. */
 static json_t *firing_poll(struct request *request, const json_t *opened, bool is_round, long delay_ms)
@@ -33,12 +43,10 @@ static json_t *firing_poll(struct request *request, const json_t *opened, bool i
     char *path = is_round ? rolling_round_path(id, opened) : request_path("/schedules/", id, "/firings");
     json_t *response = lookup_poll(request, path, delay_ms);
     const json_t *firings = json_object_get(response, is_round ? "rounds" : "firings");
-    json_t *found = NULL;
-    for (size_t i = 0; i < json_array_size(firings) && found == NULL; i++) {
-        if (result_has_string(json_array_get(firings, i), "occurrence", occurrence)) {
-            found = json_incref(json_array_get(firings, i));
-        }
-    }
+    json_t *found = firings_find(firings, occurrence);
+    /* A shared run can outlast the trigger's window, and its success still counts for the trigger. */
+    json_t *shared = firings_find(firings, result_string(found, "shares_run_with"));
+    found = json_incref(result_has_string(shared, "state", "running") ? shared : found);
     json_decref(response);
     if (found == NULL && request->code == 0) {
         command_complain("%s is no longer recorded, so its result is unknown", occurrence);

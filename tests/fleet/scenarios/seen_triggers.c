@@ -42,6 +42,16 @@ SCENARIO(a_trigger_and_a_firing_that_waits_at_its_limit_are_one_run)
     expect_int(execution_count("child"), 2);
 }
 
+SCENARIO(wait_follows_a_shared_run_that_outlasts_the_window_of_the_trigger)
+{
+    program_install(EVERY_HOST, "report", 2 * HOUR_MS, 0);
+    agent_start("a", LIMITED "jobs: [{job: report, " NIGHTLY ", limit: heavy, shell: report}" BUSY_FOR_20M "]");
+    advance_to("03:05");
+    struct process *follower = baton_start("office", "trigger report --seen 0 --wait");
+    advance_to("05:30");
+    expect_exit(follower, 0, "05:19..05:20");
+}
+
 /* The host that waits for the firing has no part in the run of the trigger. */
 SCENARIO(a_busy_host_drops_the_firing_after_another_host_has_run_the_trigger)
 {
