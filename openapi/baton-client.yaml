@@ -15621,7 +15621,7 @@ components:
           nullable: true
         seen_token:
           description: |-
-            The highest fencing token of a success, or number of a trigger, that you have seen of the job; 0 if none. A host then gets no trigger if a firing is running there, has succeeded with a higher token, or is an open trigger with a higher number. With `rerun_of`, only that firing and its reruns count; without it, no rerun counts, and the trigger shares one run with the newest open firing: they never run at once, and the success of either is recorded for both.
+            The highest fencing token of a success, or number of a trigger, that you have seen of the job; 0 if none. A host then gets no trigger if a firing is running there, has succeeded with a higher token, or is an open trigger with a higher number. With `rerun_of`, only that firing and its reruns count. Without it, reruns count only for the newest planned firing, and the trigger shares one run with the newest open firing: they never run at once, and the success of either is recorded for both.
 
             Range: 0 to 9007199254740991.
           type: integer

@@ -50,10 +50,21 @@ static void join_waiting(const struct contract_schedule *schedule, struct contra
     }
 }
 
-static enum contract_cover cover_of(const struct contract_firing *firing, const struct contract_command *command)
+static bool is_rerun_of_older(const struct contract_schedule *schedule, const struct contract_firing *firing)
+{
+    for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
+        if (model_firing_is_planned(at)) {
+            return firing->rerun_of_s != 0 && firing->rerun_of_s != at->planned_s;
+        }
+    }
+    return firing->rerun_of_s != 0;
+}
+
+static enum contract_cover cover_of(const struct contract_schedule *schedule, const struct contract_firing *firing,
+                                    const struct contract_command *command)
 {
     int64_t instant_s = firing->trigger != 0 ? firing->rerun_of_s : firing->planned_s;
-    if (command->rerun_of_s != 0 ? instant_s != command->rerun_of_s : firing->rerun_of_s != 0) {
+    if (command->rerun_of_s != 0 ? instant_s != command->rerun_of_s : is_rerun_of_older(schedule, firing)) {
         return CONTRACT_COVER_NONE;
     }
     if (model_firing_is(firing, "succeeded") && firing->token > command->token) {
@@ -80,9 +91,9 @@ static void remove_covered(struct model_schedules *targets, const struct contrac
         struct contract_schedule *schedule = targets->at[i];
         bool is_covered = false;
         for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
-            is_covered |= cover_of(at, command) != CONTRACT_COVER_NONE;
-            if (cover_of(at, command) > covered->cover) {
-                covered->cover = cover_of(at, command);
+            is_covered |= cover_of(schedule, at, command) != CONTRACT_COVER_NONE;
+            if (cover_of(schedule, at, command) > covered->cover) {
+                covered->cover = cover_of(schedule, at, command);
                 covered->firing = model_ledger_answer(schedule, at);
             }
         }

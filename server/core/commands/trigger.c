@@ -12,6 +12,7 @@
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
+#include "core/model/verdict.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
 #include "core/store/job.h"
@@ -116,12 +117,22 @@ static bool is_remaining(struct lock_table *table, const struct firing_image *ro
     return true;
 }
 
-/* Whether the record makes the trigger needless. For a rerun, only its firing and other reruns of that firing count.
- * For any other trigger, no rerun counts, because a rerun does the work of an earlier day. */
-static enum trigger_cover cover_of(const struct firing_image *record, const struct trigger_command *command)
+/* Whether the record is for the work that the trigger asks for. For a rerun, that is its firing and other reruns of that
+ * firing. For any other trigger, it is every firing except the reruns of an earlier day than the newest. */
+static bool does_same_work(struct schedule_draft *draft, const struct firing_image *record,
+                           const struct trigger_command *command)
 {
-    bool is_original = record->trigger == 0 && record->planned_s == command->rerun_of_s;
-    if (record->rerun_of_s != command->rerun_of_s && !is_original) {
+    if (command->rerun_of_s != 0) {
+        return (record->trigger == 0 ? record->planned_s : record->rerun_of_s) == command->rerun_of_s;
+    }
+    return record->rerun_of_s == 0 || record->rerun_of_s == verdict_newest_instant_s(draft);
+}
+
+/* Whether the record makes the trigger needless. */
+static enum trigger_cover cover_of(struct schedule_draft *draft, const struct firing_image *record,
+                                   const struct trigger_command *command)
+{
+    if (!does_same_work(draft, record, command)) {
         return COVER_NONE;
     }
     switch (record->state) {
@@ -141,7 +152,8 @@ static const struct firing_image *find_cover(struct schedule_draft *draft, const
 {
     const struct firing_image *best = NULL;
     for (size_t i = 0; command->has_seen && ledger_reach(draft, i); i++) {
-        if (cover_of(&draft->firings[i], command) > (best != NULL ? cover_of(best, command) : COVER_NONE)) {
+        if (cover_of(draft, &draft->firings[i], command) >
+            (best != NULL ? cover_of(draft, best, command) : COVER_NONE)) {
             best = &draft->firings[i];
         }
     }
@@ -229,8 +241,8 @@ static struct outcome find_job_cover(struct lock_table *table, const struct trig
     while (command->has_seen && next_target(table, &all) != NULL) {
         const struct firing_image *record = find_cover(&table->draft, command);
         found.n_affected += record != NULL && !slice_equal(table->draft.image.id, command->schedule_id);
-        if (record != NULL && cover_of(record, command) > found.cover) {
-            found.cover = cover_of(record, command);
+        if (record != NULL && cover_of(&table->draft, record, command) > found.cover) {
+            found.cover = cover_of(&table->draft, record, command);
             show_firing(table, command, record, &found);
         }
     }

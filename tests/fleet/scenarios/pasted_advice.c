@@ -62,6 +62,24 @@ SCENARIO(a_rerun_of_an_older_firing_does_not_replace_the_advised_run)
     baton_ok("status");
 }
 
+/* The advice changes to a rerun when the window ends, but the first one is still in the chat. */
+SCENARIO(a_rerun_of_the_newest_firing_replaces_the_advised_run)
+{
+    program_install("a", "dump", SECOND_MS, 3);
+    agent_start("a", LIMITED "- {job: dump, " NIGHTLY ", window: 15m, attempts: 2, retry_delay: 1m, limit: heavy,"
+                             "   shell: dump}\n");
+    advance_to("03:00:30");
+    program_install("a", "dump", SECOND_MS, 0);
+    trigger_job("reindex");
+    advance_to("03:10");
+    const char *command = advised_trigger("dump", "dump");
+    advance_to("03:25");
+    baton_ok("%s", advised_trigger("dump", "dump --firing 2027-03-01T03:00:00Z"));
+    paste(command);
+    expect_text(attempts_of("dump"), "a failed, a succeeded");
+    baton_ok("status");
+}
+
 SCENARIO(a_rerun_leaves_a_later_firing_that_waits_at_its_limit)
 {
     program_install("a", "dump", SECOND_MS, 3);
