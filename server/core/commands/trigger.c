@@ -117,8 +117,8 @@ static bool is_remaining(struct lock_table *table, const struct firing_image *ro
     return true;
 }
 
-/* Whether the record is for the work that the trigger asks for. For a rerun, that is its firing and other reruns of that
- * firing. For any other trigger, it is every firing except the reruns of an earlier day than the newest. */
+/* Whether the record is for the work that the trigger asks for. For a rerun, that is its firing and other reruns of
+ * that firing. For any other trigger, only reruns of an older firing than the newest are other work. */
 static bool does_same_work(struct schedule_draft *draft, const struct firing_image *record,
                            const struct trigger_command *command)
 {

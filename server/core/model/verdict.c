@@ -127,7 +127,7 @@ static bool has_joined_since(const struct schedule_draft *draft, const struct ev
     return image->rolling.participation != PARTICIPATION_NONE && is_new;
 }
 
-/* Corrects the `verdict` of a participant that has not succeeded, if its host is or was paused. `record` may be NULL. */
+/* Corrects the `verdict` of a participant without a success, if its host is or was paused. `record` may be NULL. */
 static enum parent_verdict verdict_with_host_pause(const struct firing_image *record, const struct verdict_query *query,
                                                    enum parent_verdict verdict)
 {
