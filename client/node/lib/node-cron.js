@@ -36,16 +36,23 @@ function withFiring(task, planned, options) {
 
 /**
  * Calls `removed` when the task is destroyed, unless cron.shutdown() does that.
- * No event tells of a shutdown. It is recognized by the one-time listener for both results that it adds before it stops each task.
+ * No event tells of a shutdown. It is recognized by the listener for both results that it adds just before it stops each task.
  * @param {any} task
  * @param {() => void} removed
  */
 function onRemoval(task, removed) {
     const { stop } = task;
-    const lastOnce = (/** @type {string} */ event) => task.emitter.rawListeners(event).at(-1)?.listener;
+    /** @type {unknown} */
+    let justAdded;
     let isShutdown = false;
+    task.emitter.on("newListener", (/** @type {string} */ event, /** @type {unknown} */ listener) => {
+        if (event === "execution:failed") {
+            justAdded = listener;
+            queueMicrotask(() => (justAdded = undefined));
+        }
+    });
     task.stop = () => {
-        isShutdown ||= lastOnce("execution:finished") !== undefined && lastOnce("execution:finished") === lastOnce("execution:failed");
+        isShutdown ||= justAdded !== undefined && justAdded === task.emitter.listeners("execution:finished").at(-1);
         return stop.call(task);
     };
     task.on("task:started", () => (isShutdown = false));

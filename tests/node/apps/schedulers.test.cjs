@@ -1,7 +1,7 @@
 // Schedules that a framework accepts and the service does not, and the removal of jobs. Run like api.test.cjs.
 const assert = require("node:assert/strict");
 const { describe, it } = require("node:test");
-const { setTimeout: sleep } = require("node:timers/promises");
+const { setImmediate: nextIteration, setTimeout: sleep } = require("node:timers/promises");
 require("reflect-metadata");
 const { Module } = require("@nestjs/common");
 const { NestFactory } = require("@nestjs/core");
@@ -181,6 +181,10 @@ describe("node-cron", () => {
             task.start();
             await fire(task);
         }
+        const programsListener = () => {};
+        removed.on("execution:finished", programsListener);
+        removed.on("execution:failed", programsListener);
+        await nextIteration();
         replaced.destroy();
         create("@yearly", replaced.name);
         removed.stop();
