@@ -4,8 +4,8 @@
 #   deploy/release.sh [TAG]            TAG: the tag that is being released, vVERSION
 #   deploy/release.sh --check [TAG]    only compares the versions with each other and with the tag
 #
-# Run it as root on Debian 12. It builds for amd64 and arm64, and adds the other one to dpkg's architectures. It installs its tools
-# from Debian and npm, and needs no Docker engine or image registry.
+# Run it as root on Debian 12, with Node.js 26. It builds for amd64 and arm64, and adds the other one to dpkg's architectures.
+# It installs its other tools from Debian and npm, and needs no Docker engine or image registry.
 # All files are built from the source archive, in build/dist-work. build/dist exists only after a build that succeeded.
 set -eu
 cd "$(dirname "$0")/.."

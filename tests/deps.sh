@@ -4,21 +4,33 @@
 #   tests/deps.sh [--check] [GROUP...]    all groups unless given; tests/run.sh and tests/full.sh name the groups of their steps
 #
 # --check changes nothing, and succeeds if deploy/deps.sh supports the system or the packages are installed.
+# Node.js is not installed: a group that needs it fails without a recent one. The groups of a plain tests/run.sh don't need it.
 # Steps install their npm packages themselves, below build/. Packages for tests that need root are installed only for root.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 ALL='unit ordinary e2e languages generator compat web clients node analysis lint fuzz install client-only bench monitoring packages systems image containers docker release kubernetes docs'
+NODE_VERSION=26
 
 for_root() {
     [ "$(id -u)" -ne 0 ] || echo "$@"
+}
+
+# Debian's Node.js is too old, and developers have their own ways to install one.
+require_node() {
+    found=$(node --version 2>/dev/null) || found=
+    major=${found%%.*}
+    [ -n "$found" ] && [ "${major#v}" -ge "$NODE_VERSION" ] && command -v npm >/dev/null && return
+    echo "deps.sh: these steps need Node.js $NODE_VERSION or later with npm, and the PATH has ${found:-none}. Nothing was changed.
+Install it from https://nodejs.org, or run:
+  micromamba create --prefix ~/node --channel conda-forge nodejs=$NODE_VERSION && PATH=~/node/bin:\$PATH" >&2
+    exit 1
 }
 
 # Prints the Debian packages of a group.
 packages() {
     case $1 in
     unit) echo openssl ;;
-    # A Node.js of another origin comes with npm, and Debian's npm cannot be installed beside it.
-    node) { command -v node && command -v npm; } >/dev/null || echo nodejs npm ;;
+    node) echo Node.js ;; # not a package: see require_node
     harness) echo python3-jsonschema openssl ca-certificates ;;
     releases) echo git ;; # tests/upgrade/build.sh and tests/compat take the last release from the history
     ordinary) echo strace faketime xz-utils "$(packages harness)" ;;
@@ -74,7 +86,13 @@ only_check=false
 [ $# -gt 0 ] || set -- $ALL
 wanted=
 for group in "$@"; do
-    wanted="$wanted $(packages "$group")"
+    names=$(packages "$group")
+    for name in $names; do
+        case $name in
+        Node.js) require_node ;;
+        *) wanted="$wanted $name" ;;
+        esac
+    done
 done
 # shellcheck disable=SC2086 # a list of words
 ! "$only_check" || exec "$here/../deploy/deps.sh" --check $wanted
@@ -103,9 +121,6 @@ done
 
 case " $* " in
 *" e2e "* | *" compat "*) "$here/e2e/libcurl.sh" ;;
-esac
-case " $* " in
-*" languages "*) "$here/node/newer.sh" ;;
 esac
 case " $* " in
 *" client-only "*) "$here/e2e/libcurl.sh" oldest ;;

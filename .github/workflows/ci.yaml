@@ -32,7 +32,7 @@ jobs:
         run: chown -R 0:0 .
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2 # for Kubernetes, ruff and actionlint
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
@@ -102,6 +102,9 @@ jobs:
           persist-credentials: false
       - name: Give the checkout to root, or git refuses it
         run: chown -R 0:0 .
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
       - run: deploy/release.sh "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@v4
         with:

@@ -20,7 +20,6 @@ from test_tls import Authority
 
 CALLS = pathlib.Path("tests/bench/calls")
 PYTHON = "/usr/bin/python3"
-TOOLS = {"node": "nodejs", "go": "golang-go"}  # and their Debian packages
 ETCD = "python3-etcd3"
 TURN = 20  # calls in a row, before the next program has its turn
 HELD = 100  # locks of another host
@@ -145,7 +144,8 @@ def services() -> Iterator[dict[bool, dict[str, str]]]:
 
 def measure(rounds: int, others: list[str]) -> dict[str, dict[str, dict[str, list[float]]]]:
     """`others` are checkouts whose packages take part."""
-    systems.output(systems.REPOSITORY / "deploy/deps.sh", "python3-etcd3", *(package for program, package in TOOLS.items() if not shutil.which(program)))
+    systems.output(systems.REPOSITORY / "tests/deps.sh", "node")
+    systems.output(systems.REPOSITORY / "deploy/deps.sh", "python3-etcd3", *([] if shutil.which("go") else ["golang-go"]))
     commands = {ETCD: [PYTHON, str(systems.REPOSITORY / CALLS / "guarded.py"), "etcd"], **stage(systems.REPOSITORY)}
     commands["libbaton"] = [str(systems.BUILD / "tests/bench/bench_guarded")]
     for other in map(pathlib.Path, others):

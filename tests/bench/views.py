@@ -34,7 +34,7 @@ FAILING_PERCENT = 3
 DAY_S = 86400
 ERROR = "pg_dump: error: connection to server failed: No space left on device"
 WEB = systems.REPOSITORY / "tests/web"
-TOOLS = {"/usr/bin/time": "time", "chromium": "chromium", "node": "nodejs", "npm": "npm"}  # the package of each program
+TOOLS = {"/usr/bin/time": "time", "chromium": "chromium"}  # the package of each program
 
 Figures = dict[str, float]
 
@@ -177,6 +177,7 @@ def take_turns(views: dict[str, View], fleets: dict[str, Fleet], rounds: int) ->
 
 def measure(rounds: int, against: str | None, against_baton: str | None) -> dict[str, dict[str, list[float]]]:
     STARTED.clear()  # whose logs a failure shows
+    systems.output(systems.REPOSITORY / "tests/deps.sh", "node")
     missing = [package for program, package in TOOLS.items() if not shutil.which(program)]
     if missing:
         systems.output(systems.REPOSITORY / "deploy/deps.sh", *missing)

@@ -161,7 +161,7 @@ def test_the_first_address_of_a_name_refuses(driver: Driver) -> None:
     with NameServer() as names, Balancer([shared_node().http_port], "127.0.0.2") as second:
         names.known.add("pod.invalid")
         names.addresses = ["127.0.0.1", "127.0.0.2"]
-        start(Driver(["env", "LIKE_NODE_18=1", *driver.command]), names, ["pod.invalid"], second.port, unique("job")).finish()
+        start(Driver(["env", "ONLY_FIRST_ADDRESS=1", *driver.command]), names, ["pod.invalid"], second.port, unique("job")).finish()
 
 
 @marks.long

@@ -55,6 +55,7 @@ def eslint(root: Path, files: list[str]) -> str:
 
 
 def tsc(root: Path, files: list[str]) -> str:
+    """It sees a CommonJS module's class as a type only if that is exported as `exports.Name = Name`."""
     options = "--noEmit --pretty false --allowJs --checkJs --strict --skipLibCheck --target es2022 --module esnext"
     options += " --moduleResolution bundler --moduleDetection force --types node"
     output = run(root, "tsc", *options.split(), "--typeRoots", TOOLS / "node_modules" / "@types", *files)

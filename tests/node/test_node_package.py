@@ -19,7 +19,6 @@ from test_client_tls import https_node
 
 APPS = pathlib.Path(__file__).resolve().parent / "apps"
 PACKAGE = suite.REPOSITORY / "client/node"
-NEWER_NODE = suite.REPOSITORY / "build/tools/node/bin/node"
 LATE = -0.4
 
 
@@ -152,14 +151,12 @@ const baton = new (require(process.env.PACKAGE).Baton)();
 
 @marks.takes(15)
 def test_renewals_trust_the_programs_default_cas():
-    if not NEWER_NODE.exists():
-        raise marks.Skip("needs tests/node/newer.sh")
     issuer = Issuer("company CA")
     secure, ca = https_node(issuer.issue("IP:127.0.0.1")).start().wait_ready(), str(issuer.certificate)
     ways = {"--use-system-ca": {"SSL_CERT_FILE": ca}, "--use-openssl-ca": {"SSL_CERT_FILE": ca}, "": {"LATER_CA": ca, "PLAIN": url(shared_node())}}
     for flag, env in ways.items():
         name = without_margin(secure, "job")
-        shell(new_project(), f'"$NEWER" {flag} -e "$SCRIPT"', NEWER=str(NEWER_NODE), SCRIPT=OUTLASTS_ITS_TTL, PACKAGE=str(PACKAGE), JOB=name,
+        shell(new_project(), f'node {flag} -e "$SCRIPT"', SCRIPT=OUTLASTS_ITS_TTL, PACKAGE=str(PACKAGE), JOB=name,
               BATON_ENDPOINT=secure.url, **env)  # fmt: skip
         equal(outcomes(secure, name), ["succeeded"], f"the runs with {flag or 'setDefaultCACertificates'}")
     secure.kill()

@@ -13,6 +13,6 @@ const config = byDefault
     : await loadConfig({ configPath: fileURLToPath(new URL('redocly.yaml', import.meta.url)) });
 const problems = (await lint({ ref: file, config })).filter((problem) => !byDefault || problem.severity === 'error');
 const totals = getTotals(problems);
-formatProblems(problems, { format: 'codeframe', totals, version: '1' });
+formatProblems(problems, { format: 'codeframe', totals, version: '2' });
 console.log(`${file}: ${totals.errors} errors, ${totals.warnings} warnings`);
 process.exit(totals.errors + totals.warnings > 0 ? 1 : 0);

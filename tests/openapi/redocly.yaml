@@ -1,9 +1,9 @@
-# How openapi/baton.yaml is linted; `npx @redocly/cli@1 lint --config tests/openapi/redocly.yaml openapi/baton.yaml` does the
+# How openapi/baton.yaml is linted; `npx @redocly/cli@2 lint --config tests/openapi/redocly.yaml openapi/baton.yaml` does the
 # same. All that redocly recommends, warnings as errors, none switched off, and what this contract promises beside it.
 extends:
   - recommended-strict
 rules:
-  # what is recommended, but only from redocly 2 on, or not counted as recommended
+  # stricter than what is recommended
   component-name-unique: error
   no-invalid-media-type-examples:
     severity: error

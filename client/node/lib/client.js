@@ -102,4 +102,7 @@ function logOf(baton) {
     return clients.get(baton)?.config.log ?? (() => {});
 }
 
-module.exports = { Baton, checkNotGenerator, guard, logOf };
+exports.Baton = Baton;
+exports.checkNotGenerator = checkNotGenerator;
+exports.guard = guard;
+exports.logOf = logOf;

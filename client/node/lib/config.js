@@ -10,8 +10,6 @@ const OPTIONS = ["endpoints", "holder", "token", "tokenFile", "caFile", "timeout
 const MISTYPED_SCHEME = /^https?(:\/(?!\/)|\/\/)/i; // would be taken for a host named "http"
 /** @type {Record<string, number>} */
 const UNIT_MS = { ms: 1, s: 1000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
-/** What `openssl x509 -addtrust serverAuth` appends to a certificate. */
-const TRUSTED_FOR_SERVERS = Buffer.from("300c300a06082b06010505070301", "hex");
 /** For so long, a file can change again without getting a new time. */
 const FILE_TIME_RESOLUTION_MS = 2000;
 
@@ -65,17 +63,9 @@ function parseEndpoint(text, scheme) {
         throw new InvalidError("an endpoint must not contain credentials; use token or tokenFile");
     }
     const whole = text.includes("://") ? text : `${scheme}://${text.replace(/^(\[.*\]|[^:/]+)(?=\/|$)/, "$1:7420")}`;
-    if (/^https?:\/\/[^/\s?#][^\s?#]*$/i.test(whole) && !MISTYPED_SCHEME.test(text)) {
-        try {
-            const url = new URL(whole);
-            if (url.port !== "0" && /^([\w.-]+|\[.*\])$/.test(url.hostname)) {
-                return { url, proxy: proxyFor(url, process.env) };
-            }
-        } catch (error) {
-            if (error instanceof InvalidError) {
-                throw error;
-            }
-        }
+    const url = /^https?:\/\/[^/\s?#][^\s?#]*$/i.test(whole) && !MISTYPED_SCHEME.test(text) ? URL.parse(whole) : null;
+    if (url && url.port !== "0" && /^([\w.-]+|\[.*\])$/.test(url.hostname)) {
+        return { url, proxy: proxyFor(url, process.env) };
     }
     throw new InvalidError(`endpoint "${text.split("?")[0]}" is not an http or https URL such as http://10.0.0.1:7420`);
 }
@@ -120,20 +110,13 @@ function readToken(path) {
     return checkToken(readFile("token file", path).toString(), `the token in ${path}`, ": write only the secret, and save the file as UTF-8");
 }
 
-/**
- * OpenSSL ends a chain only at a self-signed certificate, or at one that is marked as trusted. So each gets that mark, for the sake of an
- * intermediate CA. The option allowPartialTrustChain would do the same, but Node.js 18 lacks it.
- * @param {string} path
- */
+/** @param {string} path */
 function readCa(path) {
     const pem = readFile("CA file", path).toString();
     if (!pem.includes("CERTIFICATE-----")) {
         throw new InvalidError(`the CA file ${path} contains no PEM certificate`);
     }
-    return pem.replace(/-----BEGIN CERTIFICATE-----([^-]*)-----END CERTIFICATE-----/g, (_, base64) => {
-        const marked = Buffer.concat([Buffer.from(base64, "base64"), TRUSTED_FOR_SERVERS]).toString("base64");
-        return `-----BEGIN TRUSTED CERTIFICATE-----\n${marked.replace(/.{1,64}/g, "$&\n")}-----END TRUSTED CERTIFICATE-----`;
-    });
+    return pem;
 }
 
 /**

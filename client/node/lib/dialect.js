@@ -133,4 +133,6 @@ function translateNodeCron(pattern, values) {
     return /(^| )[^*? ]\S* \S+ [^*? ]\S*$/.test(cron) ? undefined : cron;
 }
 
-module.exports = { CronExpression, HOUR, translateNodeCron };
+exports.CronExpression = CronExpression;
+exports.HOUR = HOUR;
+exports.translateNodeCron = translateNodeCron;

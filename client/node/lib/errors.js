@@ -61,4 +61,12 @@ function withoutControls(text) {
     return text.replace(/\p{Cc}/gu, " ");
 }
 
-module.exports = { BatonError, DeniedError, InvalidError, LockLostError, NotStarted, UnavailableError, messageOf, typeOf, withoutControls };
+exports.BatonError = BatonError;
+exports.DeniedError = DeniedError;
+exports.InvalidError = InvalidError;
+exports.LockLostError = LockLostError;
+exports.NotStarted = NotStarted;
+exports.UnavailableError = UnavailableError;
+exports.messageOf = messageOf;
+exports.typeOf = typeOf;
+exports.withoutControls = withoutControls;

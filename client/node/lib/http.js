@@ -134,14 +134,14 @@ function failureOf(error, { proxy }) {
 /**
  * Tries a handshake. Nothing is sent over the connection, so any certificate will do.
  * @param {URL} url
- * @param {net.LookupFunction} lookup
+ * @param {import("./resolver.js").Resolver} resolver
  * @param {AbortSignal} signal
  * @returns {Promise<boolean>}
  */
-function speaksTls(url, lookup, signal) {
+function speaksTls(url, resolver, signal) {
     const host = url.hostname.replace(/^\[|\]$/g, "");
     return new Promise((resolve) => {
-        const socket = tls.connect({ host, port: Number(url.port || 80), servername: net.isIP(host) ? undefined : host, lookup });
+        const socket = tls.connect({ host, port: Number(url.port || 80), servername: net.isIP(host) ? undefined : host, ...resolver.connectOptions });
         const end = (/** @type {boolean} */ result) => {
             resolve(result);
             socket.destroy();
@@ -171,7 +171,9 @@ class Connections {
     #httpsAgent() {
         const ca = this.config.ca();
         if (!this.#https || this.#https.ca !== ca) {
-            this.#https = { agent: new TunnelAgent({ ...KEEP_ALIVE, secureContext: tls.createSecureContext({ ca }) }), ca };
+            // The file may hold an intermediate CA. By default, a chain has to end at a self-signed certificate.
+            const secureContext = tls.createSecureContext({ ca, allowPartialTrustChain: ca !== undefined });
+            this.#https = { agent: new TunnelAgent({ ...KEEP_ALIVE, secureContext }), ca };
         }
         return this.#https.agent;
     }
@@ -206,8 +208,7 @@ class Connections {
             ...(request.key && { "idempotency-key": request.key }),
             ...(onContinue && { expect: "100-continue" }),
         };
-        const { lookup } = resolver;
-        const options = { method: request.method, headers, lookup, ...(endpoint.proxy && through(url, endpoint.proxy, headers, signal)) };
+        const options = { method: request.method, headers, ...resolver.connectOptions, ...(endpoint.proxy && through(url, endpoint.proxy, headers, signal)) };
         return new Promise((resolve, reject) => {
             const outgoing = url.protocol === "https:"
                 ? https.request(url, { ...options, agent: this.#httpsAgent() })
@@ -223,11 +224,8 @@ class Connections {
             });
             outgoing.on("error", reject).on("close", () => clearTimeout(timer));
         }).catch(async (error) => {
-            if (error.syscall === "connect" && !signal.aborted && resolver.skipAddress()) {
-                return this.send(endpoint, request, resolver, signal, onContinue);
-            }
             const failure = failureOf(error, endpoint);
-            if (failure.dropped && request.probesTls && url.protocol === "http:" && !signal.aborted && (await speaksTls(url, lookup, signal))) {
+            if (failure.dropped && request.probesTls && url.protocol === "http:" && !signal.aborted && (await speaksTls(url, resolver, signal))) {
                 return { why: "the server expects TLS: use https://", wrong: "wrong_scheme" };
             }
             return failure;
@@ -241,4 +239,4 @@ class Connections {
     }
 }
 
-module.exports = { Connections };
+exports.Connections = Connections;

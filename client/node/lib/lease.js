@@ -149,4 +149,4 @@ class Lease {
     }
 }
 
-module.exports = { Lease };
+exports.Lease = Lease;

@@ -1,6 +1,6 @@
 "use strict";
 
-// Node.js ignores the proxy variables. This module treats them as libcurl does.
+// Treats the proxy variables as libcurl does. Node's own support for them lacks all_proxy, and networks in no_proxy.
 
 const http = require("node:http");
 const https = require("node:https");
@@ -75,7 +75,9 @@ class TunnelAgent extends https.Agent {
         }
         const { proxy, target, signal } = options.tunnel;
         const { headers, ...address } = proxyOptions(proxy);
-        http.request({ ...address, method: "CONNECT", path: target, headers: { ...headers, host: target }, agent: false, signal, lookup: options.lookup })
+        const { autoSelectFamily, lookup } = options;
+        const connection = { ...address, autoSelectFamily, lookup, agent: false, signal };
+        http.request({ ...connection, method: "CONNECT", path: target, headers: { ...headers, host: target } })
             .on("connect", (response, socket) => {
                 if (response.statusCode === 200) {
                     done(null, tls.connect({ socket, host: options.host, servername: options.servername, secureContext: options.secureContext }));
@@ -104,4 +106,6 @@ function through(url, proxy, headers, signal) {
     return { ...options, path: url.href, headers: { ...headers, ...options.headers, host: url.host } };
 }
 
-module.exports = { TunnelAgent, proxyFor, through };
+exports.TunnelAgent = TunnelAgent;
+exports.proxyFor = proxyFor;
+exports.through = through;

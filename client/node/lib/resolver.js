@@ -86,8 +86,6 @@ class Resolver {
     /** The lookup failed and nothing was sent. The call asks its other endpoints before it returns to this one. */
     wasDeferred = false;
     usedLastAddress = false;
-    #skipped = 0;
-    #hasMore = false;
 
     /**
      * @param {boolean} mayDefer
@@ -98,25 +96,13 @@ class Resolver {
         this.patienceMs = patienceMs;
     }
 
-    /** Node.js 18 asks for only one address of a name. Makes the next lookup return the following one, and tells whether there is one. */
-    skipAddress() {
-        this.#skipped++;
-        return this.#hasMore;
-    }
-
     /**
-     * The option `lookup` of net.connect().
-     * @type {net.LookupFunction}
+     * For net.connect(). It tries each address of a name, even if the program has turned that default off.
+     * @type {{autoSelectFamily: true, lookup: net.LookupFunction}}
      */
-    lookup = (host, options, done) => {
-        this.#resolve(host, options).then(
-            (addresses) => {
-                const { address, family } = addresses[this.#skipped % addresses.length];
-                this.#hasMore = !options.all && this.#skipped + 1 < addresses.length;
-                return options.all ? done(null, addresses) : done(null, address, family);
-            },
-            (error) => done(error, []),
-        );
+    connectOptions = {
+        autoSelectFamily: true,
+        lookup: (host, options, done) => this.#resolve(host, options).then((addresses) => done(null, addresses), (error) => done(error, [])),
     };
 
     /**
@@ -139,4 +125,5 @@ class Resolver {
     }
 }
 
-module.exports = { Resolver, lastKnown };
+exports.Resolver = Resolver;
+exports.lastKnown = lastKnown;

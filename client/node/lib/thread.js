@@ -21,8 +21,8 @@ const LOADER = `
     const modules = {};
     (function load(name) {
         if (name in sources && !modules[name]) {
-            modules[name] = {};
-            require("node:vm").compileFunction(sources[name], ["module", "require"], { filename: name })(modules[name], load);
+            modules[name] = { exports: {} };
+            require("node:vm").compileFunction(sources[name], ["module", "exports", "require"], { filename: name })(modules[name], modules[name].exports, load);
         }
         return name in sources ? modules[name].exports : require(name);
     })("./worker.js");`;
@@ -100,7 +100,7 @@ function startThread(log) {
  */
 function unsentCas({ caFile, endpoints }) {
     const areUsed = !caFile && endpoints.some(({ url }) => url.protocol === "https:");
-    const cas = areUsed ? /** @type {import("./worker.js").NewerTls} */ (tls).getCACertificates?.() : undefined;
+    const cas = areUsed ? tls.getCACertificates() : undefined;
     return cas && cas !== sentCas ? (sentCas = cas) : undefined;
 }
 

@@ -9,7 +9,6 @@ const { messageOf } = require("./errors.js");
 /**
  * @typedef {import("./lease.js").Lease} Lease
  * @typedef {typeof import("./resolver.js").lastKnown} Addresses
- * @typedef {{getCACertificates?: () => string[], setDefaultCACertificates?: (cas: string[]) => void}} NewerTls what Node.js 22.19 has
  *
  * @typedef {object} Copy a lease as plain data
  * @property {ReturnType<typeof import("./config.js").packConfig>} config
@@ -87,9 +86,9 @@ async function release(lease, { ending, done }) {
  * @param {string[]} cas
  */
 function trust(cas) {
-    const tls = /** @type {NewerTls} */ (require("node:tls"));
-    if (tls.getCACertificates?.().join() !== cas.join()) {
-        tls.setDefaultCACertificates?.(cas);
+    const tls = require("node:tls");
+    if (tls.getCACertificates().join() !== cas.join()) {
+        tls.setDefaultCACertificates(cas);
     }
 }
 

@@ -3,8 +3,8 @@ import net from "node:net";
 import { createInterface } from "node:readline";
 import { Baton, DeniedError, InvalidError, LockLostError, UnavailableError } from "../../../client/node/lib/index.js";
 
-if (process.env.LIKE_NODE_18) {
-    net.setDefaultAutoSelectFamily?.(false); // It connects only to the first address of a name.
+if (process.env.ONLY_FIRST_ADDRESS) {
+    net.setDefaultAutoSelectFamily(false); // A program may do so, and the package must still try each address.
 }
 
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();

@@ -3,7 +3,8 @@
 //
 // An API server ignores a key that it doesn't know, so that a typing mistake switches something off in silence. Schemas of
 // Kubernetes find wrong values, and its types find unknown keys.
-import { readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -11,7 +12,6 @@ import { isDeepStrictEqual } from 'node:util';
 const [engine, ...files] = process.argv.slice(2);
 const modules = `${path.resolve(engine)}/node_modules`;
 const require = createRequire(`${modules}/`);
-const ts = require('typescript');
 const { parseAllDocuments } = require('yaml');
 
 const complaints = [];
@@ -34,20 +34,19 @@ async function checkValues(where, object) {
 
 // All objects as constants of their types, in one program that never runs.
 function checkKeys(checked) {
-    const source = `${modules}/checked.ts`;
     const lines = checked.map(({ object }, i) =>
         `import type { I${object.kind} as T${i} } from '${packageOf(object)}/${object.apiVersion}/${object.kind}';` +
         ` export const object${i}: T${i} = ${JSON.stringify(object)};`);
-    const options = { noEmit: true, strict: true, skipLibCheck: true, types: [],
-        module: ts.ModuleKind.NodeNext, moduleResolution: ts.ModuleResolutionKind.NodeNext };
-    const host = ts.createCompilerHost(options);
-    const { getSourceFile, fileExists } = host;
-    host.fileExists = (name) => name === source || fileExists(name);
-    host.getSourceFile = (name, ...rest) =>
-        name === source ? ts.createSourceFile(name, lines.join('\n'), ...rest) : getSourceFile(name, ...rest);
-    for (const { start, file, messageText } of ts.getPreEmitDiagnostics(ts.createProgram([source], options, host))) {
-        const line = file ? file.getLineAndCharacterOfPosition(start).line : 0;
-        complain(checked[line].where, ts.flattenDiagnosticMessageText(messageText, ' '));
+    writeFileSync(path.join(engine, 'checked.ts'), lines.join('\n'));
+    const options = ['--noEmit', '--strict', '--skipLibCheck', '--pretty', 'false', '--module', 'nodenext'];
+    const tsc = spawnSync(`${modules}/.bin/tsc`, [...options, 'checked.ts'], { cwd: engine, encoding: 'utf8' });
+    if (tsc.status === 0) {
+        return;
+    }
+    // An indented line continues the previous error.
+    for (const error of (tsc.stdout || `${tsc.error ?? tsc.stderr}`).trim().split(/\n(?! )/)) {
+        const [, line, message] = /^checked\.ts\((\d+),\d+\): (.*)/s.exec(error) ?? [];
+        complain(line ? checked[line - 1].where : 'tsc', (message ?? error).replace(/\n +/g, ' '));
     }
 }
 

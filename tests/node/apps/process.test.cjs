@@ -119,12 +119,10 @@ describe("a process", { concurrency: 3 }, () => {
         assert.equal(await result("bundled"), "succeeded");
     });
 
-    const flag = ["--permission", "--experimental-permission"].find((name) => process.allowedNodeEnvironmentFlags.has(name));
-    it("renews on the event loop if it may not start a thread", { skip: !flag }, async () => {
+    it("renews on the event loop if it may not start a thread", async () => {
         await allowShortTtl("confined");
         const script = `${HEADER} job("confined", () => new Promise((done) => setTimeout(done, 3500)), { ttlMs: 3000 });`;
-        const network = process.allowedNodeEnvironmentFlags.has("--allow-net") ? ["--allow-net"] : [];
-        const { status, stderr } = await node(flag, "--allow-fs-read=*", ...network, "-e", script);
+        const { status, stderr } = await node("--permission", "--allow-fs-read=*", "--allow-net", "-e", script);
         assert.match(stderr, /locks are renewed on the event loop/);
         assert.deepEqual([status, await result("confined")], [0, "succeeded"]);
     });
