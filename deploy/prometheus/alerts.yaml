@@ -222,6 +222,7 @@ groups:
   # for the range and also for the newest scrape, because the range still counts named jobs that have recovered.
   - name: baton-jobs
     rules:
+      # The last clause is for a policy's `--expected-every`, which the state ignores in a pause and if the job has a timetable.
       - alert: BatonJobFailing
         expr: |
           max by (cluster, schedule) (max_over_time(baton_job_state{state="failing"}[2m]))
@@ -234,6 +235,9 @@ groups:
               unless max by (cluster) (baton_jobs{state="failing"}) <= count by (cluster) (max by (cluster, schedule) (
                 baton_job_state{state="failing"} or baton_job_acknowledged{state="failing"}
               ))
+            or max by (cluster, schedule) (min_over_time(baton_schedule_overdue[1m])) == 1
+              unless on (cluster, schedule) max_over_time(baton_job_state{state=~"stuck|no_host"}[2m])
+              unless on (cluster, schedule) max_over_time(baton_job_acknowledged[2m])
         labels:
           severity: warning
         annotations:
@@ -308,34 +312,6 @@ groups:
   # By name for schedules that have a policy.
   - name: baton-schedules
     rules:
-      - alert: BatonScheduleOverdue
-        expr: |
-          max by (cluster, schedule) (baton_schedule_overdue) == 1
-            unless on (cluster, schedule) max_over_time(baton_job_acknowledged[2m])
-        for: 1m
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.schedule }} is overdue: it hasn't succeeded for longer than its policy expects"
-          runbook_url: docs/operations/monitoring.md#batonscheduleoverdue
-
-      # Failed runs are no problem while `baton status` accepts them: the next attempt is not yet late, the job is paused, or the host of
-      # a rolling job is drained. `job_id` finds the job of such a host's schedule, JOB@HOST.
-      - alert: BatonScheduleFailing
-        expr: |
-          max without (job_id) (label_replace(
-            max by (cluster, schedule) (baton_schedule_consecutive_failures) > 0,
-            "job_id", "$1", "schedule", "([^@]+).*"
-          ) unless on (cluster, job_id) label_replace(
-            max_over_time(baton_job_acknowledged[2m]) or baton_job_state{state=~"ok|new|paused"}, "job_id", "$1", "schedule", "([^@]+).*"
-          ))
-        for: 15m
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.schedule }} fails: {{ $value }} consecutive runs without a success"
-          runbook_url: docs/operations/monitoring.md#batonschedulefailing
-
       # By name where that is known; else only that there was one.
       - alert: BatonLockExpired
         expr: |
@@ -400,11 +376,18 @@ groups:
   # The first 10,000 timetables have series of their own. The counters cover the others, without a name. Their range is a minute
   # shorter, so that no alert without a name outlasts one with a name.
   # An acknowledged job raises none, and `job_id` lets that cover the schedules of a rolling job's hosts.
+  #
+  # A missed or failed firing raises no alert of its own if a BatonJob* alert reported it. The subquery with `[15m:1m]` finds the
+  # other firings: for each minute, it takes the series that got a new value, and drops those whose job had a problem at that time.
+  # It looks a minute back, because the job's state can be one scrape behind.
   - name: baton-firings
     rules:
       # What an outage made a schedule miss is recorded afterwards, and may be old by then.
       # As in `baton status`, a firing may be skipped on purpose, by a pause (`frozen`), or by the drain of a rolling job's host.
       # The counters can't tell that drain from a plain job's, which BatonJobFailing reports, as it does an `@at` job's pause.
+      # They count a refused TTL as `nobody_asked`.
+      # A lost firing is recorded only when its window ends, which may be hours after a trigger has made up for it. So the last clause
+      # drops a miss if the job had a problem within one period before it, for periods from half an hour to a day.
       - alert: BatonFiringMissed
         expr: |
           max without (job_id) (label_replace(
@@ -418,11 +401,36 @@ groups:
               ) < 7 * 86400
               or on (cluster, reason) sum by (cluster, reason) (
                 increase(baton_firings_missed_total{reason!~"skipped|rebooting|frozen|drained"}[14m])
-              ) > 0,
+              ) > 0 unless on (cluster, reason) label_replace(
+                time() - max by (cluster) (max_over_time(baton_schedule_last_missed_timestamp_seconds{reason=~"ttl_.*"}[15m])) < 900,
+                "reason", "nobody_asked", "", ""
+              ),
             "job_id", "$1", "schedule", "([^@]+).*"
           ) unless on (cluster, job_id) label_replace(
             max_over_time(baton_job_acknowledged[15m]), "job_id", "$1", "schedule", "([^@]+).*"
           ))
+          unless on (cluster, schedule, reason) (
+            max_over_time(baton_schedule_last_missed_timestamp_seconds[15m]) unless on (cluster, schedule, reason) max_over_time((
+              label_replace(
+                max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_missed_timestamp_seconds[2m] offset 1m))
+                  unless max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_missed_timestamp_seconds[2m] offset 1m))
+                    == max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_missed_timestamp_seconds[15m] offset 2m)),
+                "job_id", "$1", "schedule", "([^@]+).*"
+              )
+                unless on (cluster, schedule) max_over_time(baton_job_state{state=~"failing|stuck|no_host"}[3m])
+                unless on (cluster, job_id) label_replace(
+                  max_over_time(baton_job_state{state=~"failing|stuck|no_host"}[3m]), "job_id", "$1", "schedule", "(.*)"
+                )
+            )[15m:1m])
+          )
+          unless on (cluster, schedule) (
+            max by (cluster, schedule) (max_over_time(baton_schedule_last_missed_timestamp_seconds[15m]))
+              - max by (cluster, schedule) (max_over_time(timestamp(baton_job_state{state=~"failing|stuck|no_host"})[25h:1m]))
+            < (
+              max by (cluster, schedule) (max_over_time(baton_schedule_next_firing_timestamp_seconds[15m]))
+                - max by (cluster, schedule) (max_over_time(baton_schedule_last_missed_timestamp_seconds[15m])) > 1800
+            )
+          )
         labels:
           severity: warning
         annotations:
@@ -440,6 +448,20 @@ groups:
           ) unless on (cluster, job_id) label_replace(
             max_over_time(baton_job_acknowledged[15m]), "job_id", "$1", "schedule", "([^@]+).*"
           ))
+          unless on (cluster, schedule, reason) (
+            max_over_time(baton_schedule_last_failed_timestamp_seconds[15m]) unless on (cluster, schedule, reason) max_over_time((
+              label_replace(
+                max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_failed_timestamp_seconds[2m] offset 1m))
+                  unless max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_failed_timestamp_seconds[2m] offset 1m))
+                    == max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_failed_timestamp_seconds[15m] offset 2m)),
+                "job_id", "$1", "schedule", "([^@]+).*"
+              )
+                unless on (cluster, schedule) max_over_time(baton_job_state{state=~"failing|stuck|no_host"}[3m])
+                unless on (cluster, job_id) label_replace(
+                  max_over_time(baton_job_state{state=~"failing|stuck|no_host"}[3m]), "job_id", "$1", "schedule", "(.*)"
+                )
+            )[15m:1m])
+          )
         labels:
           severity: warning
         annotations:

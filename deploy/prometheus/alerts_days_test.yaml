@@ -6,6 +6,33 @@ rule_files:
 evaluation_interval: 10m
 
 tests:
+  # Both jobs fire at 1h and 25h, and the firings of 1h are recorded as missed at 25h. A trigger has repaired `reported` at 6h.
+  # `earlier` had its problem before that firing, and a pause has hidden the new one.
+  - name: a lost firing raises no second alert when its window ends, long after the recovery
+    interval: 1m
+    input_series:
+      - series: baton_job_state{cluster="c", schedule="reported", state="failing"}
+        values: "_x75 1x285 stale"
+      - series: baton_job_state{cluster="c", schedule="earlier", state="failing"}
+        values: "1x50 stale"
+      - series: baton_schedule_last_missed_timestamp_seconds{cluster="c", schedule="reported", reason="nobody_asked"}
+        values: "_x1500 90000x30"
+      - series: baton_schedule_last_missed_timestamp_seconds{cluster="c", schedule="earlier", reason="nobody_asked"}
+        values: "_x1500 90000x30"
+      - series: baton_schedule_next_firing_timestamp_seconds{cluster="c", schedule="reported"}
+        values: "3600x59 90000x1439 176400x30"
+      - series: baton_schedule_next_firing_timestamp_seconds{cluster="c", schedule="earlier"}
+        values: "3600x59 90000x1439 176400x30"
+      - series: baton_firings_missed_total{cluster="c", reason="nobody_asked"}
+        values: "0x1499 2x30"
+    promql_expr_test:
+      - expr: count by (alertname, schedule) (max_over_time(ALERTS{alertname=~"Baton(Job|Firing).*"}[25h]))
+        eval_time: 25h30m
+        exp_samples:
+          - {labels: '{alertname="BatonJobFailing", schedule="reported"}', value: 1}
+          - {labels: '{alertname="BatonJobFailing", schedule="earlier"}', value: 1}
+          - {labels: '{alertname="BatonFiringMissed", schedule="earlier"}', value: 1}
+
   # The node of `kept` that gave the backup was started again an hour later, and has forgotten it.
   - name: a backup after an hour, then none; and a cluster that is new
     interval: 5m
@@ -97,8 +124,6 @@ tests:
         values: "1x600"
       - series: baton_schedule_overdue{job="baton", cluster="c", instance="n1", schedule="nightly"}
         values: "0x600"
-      - series: baton_schedule_consecutive_failures{job="baton", cluster="c", instance="n1", schedule="nightly"}
-        values: "0x600"
       - series: baton_schedule_last_expiry_timestamp_seconds{job="baton", cluster="c", instance="n1", schedule="nightly"}
         values: "3600x600"
       - series: baton_schedule_near_deadline{job="baton", cluster="c", instance="n1", schedule="nightly"}
@@ -123,8 +148,7 @@ tests:
       - {eval_time: 50h, alertname: BatonCertificateExpiring, exp_alerts: []}
       - {eval_time: 50h, alertname: BatonNearCapacity, exp_alerts: []}
       - {eval_time: 50h, alertname: BatonBackupStale, exp_alerts: []}
-      - {eval_time: 50h, alertname: BatonScheduleOverdue, exp_alerts: []}
-      - {eval_time: 50h, alertname: BatonScheduleFailing, exp_alerts: []}
+      - {eval_time: 50h, alertname: BatonJobFailing, exp_alerts: []}
       - {eval_time: 50h, alertname: BatonLockExpired, exp_alerts: []}
       - {eval_time: 50h, alertname: BatonLockNearDeadline, exp_alerts: []}
       - {eval_time: 50h, alertname: BatonEstimateTooShort, exp_alerts: []}

@@ -474,81 +474,155 @@ tests:
 
   # ---- schedules ----
 
-  - name: one is overdue and fails, one does its work, and one is tried twice
+  # The tests with `max_over_time(ALERTS[1h])` list every alert that has fired at any time.
+  - name: one failed run fires one alert, while the job is failing, after its recovery and across a failover
     interval: 1m
     input_series:
-      - series: baton_schedule_overdue{cluster="c", instance="n1", schedule="nightly"}
-        values: "0 1x30"
-      - series: baton_schedule_overdue{cluster="c", instance="n1", schedule="hourly"}
-        values: "0x30"
-      - series: baton_schedule_consecutive_failures{cluster="c", instance="n1", schedule="nightly"}
-        values: "0 3x30"
-      - series: baton_schedule_consecutive_failures{cluster="c", instance="n1", schedule="hourly"}
-        values: "0x30"
-      - series: baton_schedule_consecutive_failures{cluster="c", instance="n1", schedule="flaky"}
-        values: "0 1x10 0x20"
-    alert_rule_test:
-      - eval_time: 1m
-        alertname: BatonScheduleOverdue
-        exp_alerts: []
-      - eval_time: 2m
-        alertname: BatonScheduleOverdue
-        exp_alerts:
-          - exp_labels: {severity: warning, cluster: c, schedule: nightly}
-            exp_annotations:
-              summary: "nightly is overdue: it hasn't succeeded for longer than its policy expects"
-              runbook_url: docs/operations/monitoring.md#batonscheduleoverdue
-      - eval_time: 15m
-        alertname: BatonScheduleFailing
-        exp_alerts: []
-      - eval_time: 16m
-        alertname: BatonScheduleFailing
-        exp_alerts:
-          - exp_labels: {severity: warning, cluster: c, schedule: nightly}
-            exp_annotations:
-              summary: "nightly fails: 3 consecutive runs without a success"
-              runbook_url: docs/operations/monitoring.md#batonschedulefailing
+      - series: baton_job_state{cluster="c", schedule="lasting", state="failing"}
+        values: "_x10 1x40"
+      - series: baton_schedule_last_failed_timestamp_seconds{cluster="c", schedule="lasting", reason="exit_code"}
+        values: "_x10 590x40"
+      - series: baton_schedule_consecutive_failures{cluster="c", schedule="lasting"}
+        values: "0x9 1x40"
+      - series: baton_schedule_overdue{cluster="c", schedule="lasting"}
+        values: "0x19 1x30"
+      - series: baton_job_state{cluster="c", instance="n1", schedule="brief", state="failing"}
+        values: "_x10 1 stale"
+      - series: baton_schedule_last_failed_timestamp_seconds{cluster="c", instance="n1", schedule="brief", reason="exit_code"}
+        values: "_x10 590x5 stale"
+      - series: baton_schedule_last_failed_timestamp_seconds{cluster="c", instance="n2", schedule="brief", reason="exit_code"}
+        values: "_x20 590x30"
+      - series: baton_job_state{cluster="c", schedule="state-is-late", state="failing"}
+        values: "_x11 1 stale"
+      - series: baton_schedule_last_failed_timestamp_seconds{cluster="c", schedule="state-is-late", reason="exit_code"}
+        values: "_x10 590x40"
+      - series: baton_job_state{cluster="c", schedule="patch", state="failing"}
+        values: "_x10 1x2 stale"
+      - series: baton_schedule_last_failed_timestamp_seconds{cluster="c", schedule="patch@db-1", reason="exit_code"}
+        values: "_x10 590x40"
+      - series: baton_job_state{cluster="c", schedule="sync@eu", state="failing"}
+        values: "_x10 1x2 stale"
+      - series: baton_schedule_last_failed_timestamp_seconds{cluster="c", schedule="sync@eu", reason="exit_code"}
+        values: "_x10 590x40"
+      - series: baton_firings_failed_total{cluster="c", reason="exit_code"}
+        values: "0x9 5x40"
+    promql_expr_test:
+      - expr: count by (alertname, schedule) (max_over_time(ALERTS{alertname!="BatonNotWatched"}[1h]))
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="BatonJobFailing", schedule="lasting"}', value: 1}
+          - {labels: '{alertname="BatonJobFailing", schedule="brief"}', value: 1}
+          - {labels: '{alertname="BatonJobFailing", schedule="state-is-late"}', value: 1}
+          - {labels: '{alertname="BatonJobFailing", schedule="patch"}', value: 1}
+          - {labels: '{alertname="BatonJobFailing", schedule="sync@eu"}', value: 1}
 
-  - name: failed runs raise no alert in a pause, on a drained host or if acknowledged, nor until a retry is late
+  # A cancelled firing has the time at which its window would have ended.
+  - name: one missed firing fires one alert, whatever state it causes
     interval: 1m
     input_series:
-      - series: baton_schedule_consecutive_failures{cluster="c", instance="n1", schedule="report"}
-        values: "1x40"
-      - series: baton_job_state{cluster="c", instance="n1", schedule="report", state="paused"}
-        values: "1x40"
-      - series: baton_schedule_consecutive_failures{cluster="c", instance="n1", schedule="compact@drained"}
-        values: "1x40"
-      - series: baton_job_state{cluster="c", instance="n1", schedule="compact", state="ok"}
-        values: "1x40"
-      - series: baton_schedule_consecutive_failures{cluster="c", instance="n1", schedule="patch@db-1"}
-        values: "1x40"
-      - series: baton_job_state{cluster="c", instance="n1", schedule="patch", state="failing"}
-        values: "1x40"
-      - series: baton_job_acknowledged{cluster="c", instance="n1", schedule="patch", state="failing"}
-        values: "1x40"
-      - series: baton_schedule_consecutive_failures{cluster="c", instance="n1", schedule="import"}
-        values: "1x40"
-      - series: baton_job_state{cluster="c", instance="n1", schedule="import", state="ok"}
-        values: "1x20 stale"
-      - series: baton_job_state{cluster="c", instance="n1", schedule="import", state="failing"}
-        values: "_x21 1x19"
-    alert_rule_test:
-      - {eval_time: 20m, alertname: BatonScheduleFailing, exp_alerts: []}
-      - {eval_time: 20m, alertname: BatonJobFailing, exp_alerts: []}
-      - eval_time: 21m
-        alertname: BatonJobFailing
-        exp_alerts:
-          - exp_labels: {severity: warning, cluster: c, schedule: import}
-            exp_annotations:
-              summary: "import is failing"
-              runbook_url: docs/operations/monitoring.md#batonjobfailing
-      - eval_time: 36m
-        alertname: BatonScheduleFailing
-        exp_alerts:
-          - exp_labels: {severity: warning, cluster: c, schedule: import}
-            exp_annotations:
-              summary: "import fails: 1 consecutive runs without a success"
-              runbook_url: docs/operations/monitoring.md#batonschedulefailing
+      - series: baton_job_state{cluster="c", schedule="lost", state="failing"}
+        values: "_x5 1x5 stale"
+      - series: baton_schedule_last_missed_timestamp_seconds{cluster="c", schedule="lost", reason="nobody_asked"}
+        values: "_x10 600x40"
+      - series: baton_job_state{cluster="c", schedule="hostless", state="no_host"}
+        values: "_x5 1x5 stale"
+      - series: baton_schedule_last_missed_timestamp_seconds{cluster="c", schedule="hostless", reason="drained"}
+        values: "_x10 600x40"
+      - series: baton_job_state{cluster="c", schedule="slow", state="stuck"}
+        values: "_x5 1x5 stale"
+      - series: baton_schedule_last_missed_timestamp_seconds{cluster="c", schedule="slow", reason="previous_running"}
+        values: "_x10 600x40"
+      - series: baton_job_state{cluster="c", schedule="cancelled", state="failing"}
+        values: "_x10 1 stale"
+      - series: baton_schedule_last_missed_timestamp_seconds{cluster="c", schedule="cancelled", reason="cancelled"}
+        values: "_x10 2400x40"
+      - series: baton_job_state{cluster="c", schedule="refused", state="failing"}
+        values: "_x30 1 stale"
+      - series: baton_schedule_last_missed_timestamp_seconds{cluster="c", schedule="refused", reason="ttl_too_short"}
+        values: "_x30 1800x20"
+      - series: baton_firings_missed_total{cluster="c", reason="nobody_asked"}
+        values: "0x9 1x19 2x20"
+    promql_expr_test:
+      - expr: count by (alertname, schedule) (max_over_time(ALERTS{alertname!="BatonNotWatched"}[1h]))
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="BatonJobFailing", schedule="lost"}', value: 1}
+          - {labels: '{alertname="BatonJobWithoutHost", schedule="hostless"}', value: 1}
+          - {labels: '{alertname="BatonJobStuck", schedule="slow"}', value: 1}
+          - {labels: '{alertname="BatonJobFailing", schedule="cancelled"}', value: 1}
+          - {labels: '{alertname="BatonJobFailing", schedule="refused"}', value: 1}
+
+  # `again` fails a second time after its alert has ended, and recovers before the next scrape.
+  - name: a firing that no job alert has reported fires its own
+    interval: 1m
+    input_series:
+      - series: baton_job_state{cluster="c", schedule="paused", state="paused"}
+        values: "1x50"
+      - series: baton_schedule_last_failed_timestamp_seconds{cluster="c", schedule="paused", reason="exit_code"}
+        values: "_x10 590x40"
+      - series: baton_job_state{cluster="c", schedule="between-scrapes", state="ok"}
+        values: "1x50"
+      - series: baton_schedule_last_missed_timestamp_seconds{cluster="c", schedule="between-scrapes", reason="nobody_asked"}
+        values: "_x10 590x40"
+      - series: baton_job_state{cluster="c", schedule="again", state="failing"}
+        values: "_x5 1 stale"
+      - series: baton_schedule_last_failed_timestamp_seconds{cluster="c", schedule="again", reason="exit_code"}
+        values: "_x5 290x5 650x39"
+      - series: baton_job_state{cluster="c", schedule="patch", state="ok"}
+        values: "1x50"
+      - series: baton_schedule_last_failed_timestamp_seconds{cluster="c", schedule="patch@drained", reason="exit_code"}
+        values: "_x10 590x40"
+      - series: baton_job_state{cluster="c", schedule="sync@us", state="failing"}
+        values: "1x50"
+      - series: baton_schedule_last_failed_timestamp_seconds{cluster="c", schedule="sync@eu", reason="exit_code"}
+        values: "_x10 590x40"
+    promql_expr_test:
+      - expr: count by (alertname, schedule) (max_over_time(ALERTS{alertname!="BatonNotWatched"}[1h]))
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="BatonFiringFailed", schedule="paused"}', value: 1}
+          - {labels: '{alertname="BatonFiringMissed", schedule="between-scrapes"}', value: 1}
+          - {labels: '{alertname="BatonJobFailing", schedule="again"}', value: 1}
+          - {labels: '{alertname="BatonFiringFailed", schedule="again"}', value: 1}
+          - {labels: '{alertname="BatonFiringFailed", schedule="patch@drained"}', value: 1}
+          - {labels: '{alertname="BatonJobFailing", schedule="sync@us"}', value: 1}
+          - {labels: '{alertname="BatonFiringFailed", schedule="sync@eu"}', value: 1}
+
+  - name: a job that is overdue by its policy fires one alert in every state, unless it is acknowledged
+    interval: 1m
+    input_series:
+      - series: baton_job_state{cluster="c", schedule="plain", state="failing"}
+        values: "_ 1x49"
+      - series: baton_schedule_overdue{cluster="c", schedule="plain"}
+        values: "0 1x49"
+      - series: baton_job_state{cluster="c", schedule="paused", state="paused"}
+        values: "1x50"
+      - series: baton_schedule_overdue{cluster="c", schedule="paused"}
+        values: "0 1x49"
+      - series: baton_job_state{cluster="c", schedule="planned", state="ok"}
+        values: "1x50"
+      - series: baton_schedule_overdue{cluster="c", schedule="planned"}
+        values: "0 1x49"
+      - series: baton_job_state{cluster="c", schedule="slow", state="stuck"}
+        values: "1x50"
+      - series: baton_schedule_overdue{cluster="c", schedule="slow"}
+        values: "0 1x49"
+      - series: baton_job_state{cluster="c", schedule="known", state="failing"}
+        values: "1x50"
+      - series: baton_job_acknowledged{cluster="c", schedule="known", state="failing"}
+        values: "1x50"
+      - series: baton_schedule_overdue{cluster="c", schedule="known"}
+        values: "0 1x49"
+      - series: baton_schedule_overdue{cluster="c", schedule="on-time"}
+        values: "0x50"
+    promql_expr_test:
+      - expr: count by (alertname, schedule) (max_over_time(ALERTS{alertname!="BatonNotWatched"}[1h]))
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{alertname="BatonJobFailing", schedule="plain"}', value: 1}
+          - {labels: '{alertname="BatonJobFailing", schedule="paused"}', value: 1}
+          - {labels: '{alertname="BatonJobFailing", schedule="planned"}', value: 1}
+          - {labels: '{alertname="BatonJobStuck", schedule="slow"}', value: 1}
 
   - name: a lock with a policy expires, one without, and none
     interval: 1m

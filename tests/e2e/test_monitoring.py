@@ -31,7 +31,7 @@ class Watched(Guarded):
     """Three nodes with TLS and tokens, a Prometheus, and what it says.
 
     Its files are the shipped ones but for this: what comments offer is switched on, paths and addresses are those of the test,
-    the nodes are asked four times a second instead of four times a minute, and a minute of `for:` is a second."""
+    the nodes are asked four times a second instead of four times a minute, and a minute of `for:`, of an offset or of a subquery's step is a second."""
 
     def __init__(self):
         self.authority, self.tokens = Authority(), TokenFile()
@@ -62,7 +62,7 @@ class Watched(Guarded):
         home = os.path.join(ROOT, unique("prometheus"))
         os.makedirs(home)
         with open(os.path.join(home, *config["rule_files"]), "w", encoding="utf-8") as file:
-            file.write(re.sub(r"^( *for: \d+)m$", r"\1s", rules, flags=re.MULTILINE))
+            file.write(re.sub(r"( (?:for:|offset) \d+)m\b", r"\1s", rules).replace("[15m:1m]", "[60s:1s]"))
         return Prometheus(config, home)
 
 
@@ -109,6 +109,8 @@ def test_alerts_come_and_go_with_their_causes():
         equal(node.acquire("short", ttl_ms=200).status, 201, "a lock that nobody renews")
         equal(node.acquire("forced").status, 201, "a lock")
         equal(node.request("POST", "/locks/forced/revoke", {"reason": "r", "actor": "a", "force": True}).status, 200, "by force")
+        declare(node, "x-paused", cron="0 0 1 1 *")
+        hidden = granted(node.acquire("x-paused", occurrence=occurrence_at(time.time())))
         equal(node.request("PUT", "/freezes/x*", {"reason": "r", "actor": "a", "ttl_ms": 600000}).status, 200, "a freeze")
         equal(node.request("GET", "/cluster/backup").status, 200, "a backup")
         equal(node.request("PUT", "/schedules/reboot.workers", {}).status, 200, "a group of machines")
@@ -116,14 +118,14 @@ def test_alerts_come_and_go_with_their_causes():
         declare(node, "idle", every_ms=1000)
         declare(node, "broken", cron="0 0 1 1 *")
         release(node, granted(node.acquire("broken", occurrence=occurrence_at(time.time()))), outcome="failed")
-        wanted = {("BatonScheduleOverdue", "late"), ("BatonLockExpired", "short"), ("BatonForcedRelease", f"127.0.0.1:{node.http_port}")}
-        wanted |= {("BatonFiringMissed", "idle"), ("BatonFiringFailed", "broken"), ("BatonFiringUnplanned", "broken")}
+        release(node, hidden, outcome="failed")
+        wanted = {("BatonJobFailing", "late"), ("BatonLockExpired", "short"), ("BatonForcedRelease", f"127.0.0.1:{node.http_port}")}
+        wanted |= {("BatonJobFailing", "idle"), ("BatonFiringFailed", "x-paused"), ("BatonFiringUnplanned", "broken")}
         wanted |= {("BatonJobFailing", "broken")}
         wait_for(lambda: wanted <= (firing(prometheus) or set()), f"these fire: {wanted}")
+        equal(firing(prometheus) & {("BatonFiringFailed", "broken"), ("BatonFiringMissed", "idle")}, set(), "second alerts")
         check_board(prometheus)
 
-        put(node, "late", expected_every_ms=3600000)
-        wait_for(lambda: ("BatonScheduleOverdue", "late") not in firing(prometheus), "it isn't overdue any more")
         wait_for(lambda: ("BatonHostDown", "silent") in firing(prometheus), "an agent is down", 90, pause=0.5)
         done(node.request("PUT", "/schedules/broken/ack", {"reason": "known"}))
         done(beat(node, "a", jobs=["patch@a"]))
