@@ -46,10 +46,6 @@ struct api_input {
     struct slice fleet_lock_protocol; /* the fleet-lock-protocol header; absent if not sent */
 };
 
-/* FleetLock is a third-party protocol for coordinating reboots (fleetlock.c). Before a machine reboots, it locks a
- * schedule whose id has this prefix. */
-#define API_REBOOT_PREFIX "reboot."
-
 enum api_route {
     API_ROUTE_NONE,
     API_ACQUIRE,

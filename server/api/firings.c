@@ -1,6 +1,7 @@
 /* firings: writes timetables and firings as JSON, including the fields about a firing in the response to an acquire. */
 #include "api/fleetlock.h"
 #include "api/render.h"
+#include "core/reboot_lock.h"
 
 /* ---- firings ---- */
 
@@ -173,7 +174,7 @@ void render_timetable_fields(struct json_writer *json, const struct timetable_vi
     put_firings(json, "triggers", view->triggers, view->n_triggers);
     put_info(json, &view->info);
     render_constraints(json, &view->constraints);
-    if (slice_begins(view->plan.schedule_id, slice_of(API_REBOOT_PREFIX))) {
+    if (slice_begins(view->plan.schedule_id, slice_of(REBOOT_LOCK_PREFIX))) {
         json_put_flag(json, "fleetlock", answer->has_fleetlock && fleetlock_is_group(view->plan.schedule_id));
     }
 }

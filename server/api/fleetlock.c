@@ -14,8 +14,9 @@
 #include "api/json.h"
 #include "api/request.h"
 #include "base/limits.h"
+#include "core/reboot_lock.h"
 
-#define GROUP_MAX (LIMIT_NAME_BYTES - (sizeof API_REBOOT_PREFIX - 1))
+#define GROUP_MAX (LIMIT_NAME_BYTES - (sizeof REBOOT_LOCK_PREFIX - 1))
 
 bool fleetlock_is_path(struct slice path)
 {
@@ -36,7 +37,7 @@ static bool group_is_valid(struct slice group)
 
 bool fleetlock_is_group(struct slice schedule_id)
 {
-    const struct slice prefix = slice_of(API_REBOOT_PREFIX);
+    const struct slice prefix = slice_of(REBOOT_LOCK_PREFIX);
     return slice_begins(schedule_id, prefix) &&
            group_is_valid((struct slice){.base = schedule_id.base + prefix.len, .len = schedule_id.len - prefix.len});
 }
@@ -51,7 +52,7 @@ bool fleetlock_check_timetable(const struct api_input *input, const struct api_r
     return refuse(answer, API_INVALID_NAME, (struct slice){0},
                   "%.*s is a FleetLock group, whose machines would reboot at any hour despite a timetable. Pause it to "
                   "hold them back. If this is an ordinary job, give it a name that doesn't begin with \"%s\".",
-                  SLICE_PRINT(request->schedule_id), API_REBOOT_PREFIX);
+                  SLICE_PRINT(request->schedule_id), REBOOT_LOCK_PREFIX);
 }
 
 /* Converts a FleetLock id, which may be any text, to a holder, which must be printable ASCII without spaces. All other
@@ -103,8 +104,8 @@ static bool take_params(const json_t *params, struct arena *arena, struct api_re
                       LIMIT_NAME_BYTES);
     }
     uint8_t name[LIMIT_NAME_BYTES];
-    size_t prefix = sizeof API_REBOOT_PREFIX - 1;
-    memcpy(name, API_REBOOT_PREFIX, prefix);
+    size_t prefix = sizeof REBOOT_LOCK_PREFIX - 1;
+    memcpy(name, REBOOT_LOCK_PREFIX, prefix);
     memcpy(name + prefix, group.base, group.len);
     request->schedule_id = arena_copy(arena, (struct slice){.base = name, .len = prefix + group.len});
     if (request->route == API_FLEETLOCK_LOCK) {

@@ -2,11 +2,12 @@
 
 #include "api/api.h"
 #include "base/limits.h"
+#include "core/reboot_lock.h"
 
 void fleetlock_stats_collect(struct lock_table *table, struct grant_view *page, struct fleetlock_stats *fleetlock_stats)
 {
     enum list_rest rest;
-    const struct list_query query = {.prefix = slice_of(API_REBOOT_PREFIX), .limit = LIMIT_LIST};
+    const struct list_query query = {.prefix = slice_of(REBOOT_LOCK_PREFIX), .limit = LIMIT_LIST};
     size_t n = lock_table_list_locks(table, &query, page, &rest);
     *fleetlock_stats = (struct fleetlock_stats){0};
     for (size_t i = 0; i < n; i++) {

@@ -13,6 +13,7 @@
 #include "auth/scoped_jobs.h"
 #include "base/check.h"
 #include "core/capacity.h"
+#include "core/reboot_lock.h"
 #include "service/acquire_batch.h"
 #include "service/authorize.h"
 #include "service/response.h"
@@ -329,7 +330,7 @@ bool request_authorize(struct request *request)
 }
 
 /* FleetLock clients have no API token, but the leader requires a permit. This one covers only the reboot locks. */
-static const struct slice reboots = {.base = (const uint8_t *)API_REBOOT_PREFIX, .len = sizeof API_REBOOT_PREFIX - 1};
+static const struct slice reboots = {.base = (const uint8_t *)REBOOT_LOCK_PREFIX, .len = sizeof REBOOT_LOCK_PREFIX - 1};
 static const struct permit fleetlock_permit = {.name = {.base = (const uint8_t *)"fleetlock", .len = 9},
                                                .role = PERMIT_LOCK,
                                                .prefixes = &reboots,

@@ -8,6 +8,7 @@
 #include "api/api.h"
 #include "base/check.h"
 #include "base/limits.h"
+#include "core/reboot_lock.h"
 #include "tools/new_cluster.h"
 #include "tools/printer.h"
 
@@ -23,7 +24,7 @@ static void print_one(const struct grant_view *lock, bool is_first)
 void new_cluster_print_reboots(const struct new_cluster *tool)
 {
     struct grant_view *page = calloc(LIMIT_LIST, sizeof *page);
-    struct list_query query = {.prefix = slice_of(API_REBOOT_PREFIX), .limit = LIMIT_LIST};
+    struct list_query query = {.prefix = slice_of(REBOOT_LOCK_PREFIX), .limit = LIMIT_LIST};
     enum list_rest rest = LIST_REST_OTHERS;
     bool is_first = true;
     CHECK(page != NULL);

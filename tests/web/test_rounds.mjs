@@ -178,6 +178,23 @@ export async function a_repaired_round_stays_repaired_after_a_newer_one() {
     await close(page);
 }
 
+export async function a_rerun_of_an_older_firing_does_not_repair_an_error() {
+    const { nodes: { n1: at } } = await order("single");
+    const { cron, planned } = daily();
+    await declare(at, "backup", { cron, max_attempts: 1 });
+    await run(at, "backup", "db-1", occurrenceOf(planned), { outcome: "failed" });
+    const yesterday = occurrenceOf(new Date(planned.getTime() - 86400000));
+    const { json: rerun } = await request("POST", `${at}/schedules/backup/trigger`, { actor: "ops", reason: "test", rerun_of: yesterday });
+    await run(at, "backup", "db-1", rerun.occurrence, SUCCEEDED, { reruns: true });
+    const page = await open(`${at}/#/jobs/backup`);
+    const error = region(page, "Last error");
+    await error.waitFor();
+    equal(await error.getByText("succeeded since").count(), 0, "claims of a recovery");
+    await run(at, "backup", "db-1", await trigger(at, "backup"), SUCCEEDED);
+    await error.getByText("The job has succeeded since.").waitFor();
+    await close(page);
+}
+
 export async function a_repaired_error_is_not_shown_beside_a_host_that_is_down() {
     const at = await rollingJob(["db-1", "db-2"], "@manual");
     await run(at, "compact@db-1", "db-1", await trigger(at, "compact"), { outcome: "failed", exit_code: 3 });

@@ -7,6 +7,7 @@
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
 #include "core/model/ledger.h"
+#include "core/reboot_lock.h"
 #include "core/status/parts.h"
 #include "core/store/job.h"
 
@@ -20,15 +21,25 @@ static bool run_could_not_start(const struct run_image *run)
            !firing_reason_is_voluntary(run->report.failure);
 }
 
-/* Classifies a run as a success, a problem (a failure, an unplanned expiry or a failed start) or neither. Examples of
- * neither are a run that is still going, was revoked, or was given back voluntarily. A run that was released without a
+/* Whether the run has failed by being stopped or revoked. In a job with a timetable, the ledger records that failure.
+ * Revoking a FleetLock slot only frees it for the next machine. A run doesn't record that it came from FleetLock, but
+ * such a slot has the prefix in its id, and is freed without a release. */
+static bool run_failed_by_revocation(const struct schedule_image *image, const struct run_image *run)
+{
+    bool is_fleetlock_slot = slice_begins(image->id, slice_of(REBOOT_LOCK_PREFIX)) && !run->is_released;
+    return run->outcome == RUN_REVOKED && run_counts(run) && !image->has_timetable && !is_fleetlock_slot;
+}
+
+/* Classifies a run as a success, a problem (a failure, an unplanned expiry, a revocation or a failed start) or neither.
+ * Examples of neither are a run that is still going, or was given back voluntarily. A run that was released without a
  * result ends a series of problems, as its firing does in the ledger. */
-static enum verdict run_verdict(const struct run_image *run)
+static enum verdict run_verdict(const struct schedule_image *image, const struct run_image *run)
 {
     if (run_closes_occurrence(run)) {
         return VERDICT_SUCCESS;
     }
-    bool has_failed = run_has_failed(run) || (run->outcome == RUN_EXPIRED && run_counts(run));
+    bool has_failed =
+        run_has_failed(run) || (run->outcome == RUN_EXPIRED && run_counts(run)) || run_failed_by_revocation(image, run);
     return has_failed || run_could_not_start(run) ? VERDICT_PROBLEM : VERDICT_NONE;
 }
 
@@ -71,7 +82,7 @@ static struct job_history history_of_runs(const struct schedule_image *image)
     const struct run_image *last[VERDICT_PROBLEM + 1] = {NULL};
     const struct run_image *end = image->runs + image->n_runs;
     for (const struct run_image *run = image->runs; run < end; run++) {
-        enum verdict verdict = run_verdict(run);
+        enum verdict verdict = run_verdict(image, run);
         last[verdict] = run_ended_after(run, last[verdict]) ? run : last[verdict];
         history.has_finished = history.has_finished || (run->outcome != RUN_RUNNING && run_counts(run));
     }
@@ -83,7 +94,7 @@ static struct job_history history_of_runs(const struct schedule_image *image)
     const struct run_image *opposite = is_failing ? last[VERDICT_SUCCESS] : problem;
     const struct run_image *first = NULL;
     for (const struct run_image *run = image->runs; run < end; run++) {
-        if (run_verdict(run) == current && run_ended_after(run, opposite)) {
+        if (run_verdict(image, run) == current && run_ended_after(run, opposite)) {
             history.n_problems += is_failing ? 1 : 0;
             first = first == NULL || run_ended_after(first, run) ? run : first;
         }
@@ -581,7 +592,8 @@ void job_visit_failures(struct schedule_draft *draft, const struct job_history *
     }
     for (size_t i = image->n_runs; i-- > 0;) {
         const struct run_image *run = &image->runs[i];
-        if (run_verdict(run) == VERDICT_PROBLEM && (!image->has_success || run->ended_ms > image->last_success_ms)) {
+        if (run_verdict(image, run) == VERDICT_PROBLEM &&
+            (!image->has_success || run->ended_ms > image->last_success_ms)) {
             const struct job_firing firing = firing_of_run(run);
             visit(arg, &firing.view.record, run);
         }

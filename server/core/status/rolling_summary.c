@@ -235,13 +235,15 @@ static void summary_visit_first(void *arg, struct derivation *derivation, uint32
 /* ---- the second walk ---- */
 
 /* Prepares the second walk: chooses the history and the rounds to show. The problems of paused hosts still count
- * towards `n_problems`, because a pause is not a recovery. */
+ * towards `n_problems`, because a pause is not a recovery. Nor is a drain or a skip. So unless the job has another
+ * problem to show, the host of the last problem counts too, and readers can tell that it has not succeeded since. */
 static void summary_begin_counting(struct job_summary *summary)
 {
     struct job_history *history = &summary->history;
     *history = summary->worst_problem.history.n_problems > 0 ? summary->worst_problem.history
                                                              : summary->newest_problem.history;
-    history->n_problems = MAX(summary->n_problems[summary->tally.precedence], summary->n_problems[PRECEDENCE_PAUSED]);
+    uint64_t n_counted = MAX(summary->n_problems[summary->tally.precedence], summary->n_problems[PRECEDENCE_PAUSED]);
+    history->n_problems = state_is_problem(summary->tally.state) ? n_counted : MAX(n_counted, history->n_problems);
     if (!history->problem.is_run) {
         summary->problem_round.key = round_key_of(&history->problem.view.record);
     }

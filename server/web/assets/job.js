@@ -126,7 +126,7 @@ function lastError(job) {
     if (!problem) {
         return null;
     }
-    const isOver = Date.parse(success ?? "") > Date.parse(problem.at) && !(isRolling(job) && job.consecutive_problems); // another host's success is no recovery
+    const isOver = Date.parse(success ?? "") > Date.parse(problem.at) && !job.consecutive_problems; // a success of another host, or of an older firing, is no recovery
     const text = problemText(isRolling(job) && problem.holder ? { ...problem, host: problem.holder } : problem);
     return part("Last error",
         el("p", {}, `${moment(problem.at)}: ${text}.`, isOver && el("span", { class: "good" }, " The job has succeeded since.")),

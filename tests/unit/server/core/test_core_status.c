@@ -204,6 +204,59 @@ static void without_a_timetable_the_last_run_decides(void **state)
     fixture_close(&f);
 }
 
+/* Grants the lock, and takes it away with `baton stop` or `baton revoke`. Returns its fencing token. */
+static uint64_t grant_and_revoke(struct fixture *f, const char *id, bool is_stop)
+{
+    uint64_t token = fixture_grant(f, (struct ask){.id = id, .ttl_ms = MINUTE_MS});
+    const struct revoke_command revoke = {
+        .schedule_id = slice_of(id), .actor = slice_of("ops"), .reason = slice_of("test"), .is_stop = is_stop};
+    expect_code(fixture_apply(f, &(struct command){.kind = COMMAND_REVOKE, .revoke = revoke}), OUTCOME_DONE);
+    return token;
+}
+
+static void a_plain_lock_fails_if_it_is_taken_away_unless_its_holder_reports_a_success(void **state)
+{
+    (void)state;
+    for (int is_stop = 0; is_stop <= 1; is_stop++) {
+        struct fixture f;
+        firings_open(&f);
+        firings_at(&f, 0);
+        uint64_t token = grant_and_revoke(&f, "job", is_stop);
+        expect_since(&f, "failing", 0);
+        assert_int_equal(job.history.problem.view.record.reason, FIRING_REASON_REVOKED);
+        (void)fixture_release(&f, "job", token, RUN_SUCCEEDED);
+        expect_state(&f, "ok");
+
+        firings_at(&f, 100);
+        (void)fixture_release(&f, "job", grant_and_revoke(&f, "job", is_stop), RUN_FAILED);
+        token = grant_for_an_hour(&f, "h1");
+        expect_since(&f, "failing", 100);
+        (void)fixture_release(&f, "job", token, RUN_SUCCEEDED);
+        expect_state(&f, "ok");
+        fixture_close(&f);
+    }
+}
+
+static void revoking_a_fleetlock_slot_is_no_failure(void **state)
+{
+    (void)state;
+    struct fixture f;
+    const struct slice id = slice_of("reboot.workers");
+    const struct command lock = {
+        .kind = COMMAND_ACQUIRE,
+        .acquire = {
+            .schedule_id = id, .holder = slice_of("m1"), .idempotency_key = slice_of("key"), .is_endless = true}};
+    const struct command revoke = {.kind = COMMAND_REVOKE,
+                                   .revoke = {.schedule_id = id, .actor = slice_of("ops"), .reason = slice_of("gone")}};
+    firings_open(&f);
+    firings_at(&f, 0);
+    expect_code(fixture_apply(&f, &lock), OUTCOME_DONE);
+    expect_code(fixture_apply(&f, &revoke), OUTCOME_DONE);
+    (void)fixture_release(&f, "reboot.weekly", grant_and_revoke(&f, "reboot.weekly", true), RUN_FAILED);
+    assert_string_equal(scan_all(&f, &(struct status_scan){.filter.states = JOB_STATES_PROBLEM}), "reboot.weekly ");
+    fixture_close(&f);
+}
+
 /* ---- stuck ---- */
 
 static void a_run_is_stuck_beyond_its_expected_duration(void **state)
@@ -466,6 +519,26 @@ static void a_halt_shows_although_its_host_is_paused_or_forgotten(void **state)
     expect_text(job.halt.host, "h2");
     (void)fixture_apply(&f, &(struct command){.kind = COMMAND_RESUME, .resume.schedule_id = slice_of("job")});
     expect_state(&f, "new");
+    fixture_close(&f);
+}
+
+static void a_drain_after_the_halt_hides_a_failure_but_does_not_repair_it(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_rolling(&f, true);
+    tick_all_at(&f, 0);
+    member_run(&f, "h2", RUN_FAILED);
+    drain(&f, "h2");
+    expect_state(&f, "failing");
+    (void)fixture_apply(&f, &(struct command){.kind = COMMAND_RESUME, .resume.schedule_id = slice_of("job")});
+    firings_at(&f, 10);
+    member_run(&f, "h1", RUN_SUCCEEDED);
+    expect_state(&f, "ok");
+    expect_text(job.history.problem.view.record.holder, "h2");
+    assert_int_equal(job.history.n_problems, 1);
+    (void)fixture_apply(&f, &(struct command){.kind = COMMAND_DELETE_DRAIN, .delete_drain = {slice_of("h2")}});
+    expect_since(&f, "failing", 0);
     fixture_close(&f);
 }
 
@@ -884,6 +957,8 @@ int main(void)
         cmocka_unit_test(agents_that_cannot_start_a_job_warn_before_its_firing),
         cmocka_unit_test(a_returned_grant_is_no_failed_start),
         cmocka_unit_test(without_a_timetable_the_last_run_decides),
+        cmocka_unit_test(a_plain_lock_fails_if_it_is_taken_away_unless_its_holder_reports_a_success),
+        cmocka_unit_test(revoking_a_fleetlock_slot_is_no_failure),
         cmocka_unit_test(a_run_is_stuck_beyond_its_expected_duration),
         cmocka_unit_test(a_first_run_has_a_limit_only_with_a_timetable),
         cmocka_unit_test(a_run_is_stuck_while_its_agent_is_down),
@@ -897,6 +972,7 @@ int main(void)
         cmocka_unit_test(a_scan_counts_what_it_covers_and_selects_by_its_filter),
         cmocka_unit_test(a_halt_blames_its_host_and_the_job_recovers_with_its_last_victim),
         cmocka_unit_test(a_halt_shows_although_its_host_is_paused_or_forgotten),
+        cmocka_unit_test(a_drain_after_the_halt_hides_a_failure_but_does_not_repair_it),
         cmocka_unit_test(paused_and_skipped_hosts_count_only_if_all_are),
         cmocka_unit_test(a_member_that_is_down_is_a_problem_unless_it_is_drained),
         cmocka_unit_test(a_stopped_member_halts_at_once_and_is_a_problem_after_30_seconds),
