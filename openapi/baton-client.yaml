@@ -12222,7 +12222,8 @@ components:
           items:
             $ref: '#/components/schemas/JobHolder'
         consecutive_problems:
-          description: Retained firings, or runs, that failed or were missed since the last success.
+          description: Retained firings, or runs, that failed or were missed since the last success. A rolling job that is `ok` can
+            have some, on a host that it ignores.
           type: integer
           format: int64
         last_success_at:

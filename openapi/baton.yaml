@@ -7050,7 +7050,7 @@ components:
               phase: *lock_phase
               phase_since: *lock_phase_since
         consecutive_problems:
-          description: Retained firings, or runs, that failed or were missed since the last success.
+          description: Retained firings, or runs, that failed or were missed since the last success. A rolling job that is `ok` can have some, on a host that it ignores.
           type: integer
           minimum: 0
         last_success_at:
