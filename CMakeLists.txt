@@ -54,6 +54,12 @@ pkg_check_modules(MHD REQUIRED IMPORTED_TARGET libmicrohttpd>=0.9.75)
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson>=2.14)
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.76) # client/lib/curl_options.h
 
+# Since GCC 15, initializing a union leaves the bytes beyond that member undefined. protobuf-c's generated code needs them to be zero.
+# The option covers all code, including libraft, so that no compiler changes what a union holds.
+if(CMAKE_C_COMPILER_ID STREQUAL GNU AND CMAKE_C_COMPILER_VERSION VERSION_GREATER_EQUAL 15)
+    add_compile_options(-fzero-init-padding-bits=unions)
+endif()
+
 if(NOT BATON_CLIENT_ONLY)
     pkg_check_modules(UV REQUIRED IMPORTED_TARGET libuv>=1.44)
     pkg_check_modules(PROTOBUF_C REQUIRED IMPORTED_TARGET libprotobuf-c>=1.4)

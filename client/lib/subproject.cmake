@@ -1,6 +1,6 @@
 # What add_subdirectory() and FetchContent get in place of the top CMakeLists.txt: the targets and headers of the installed package.
 # Every setting here belongs to a target, and every name begins with baton. project() would set the version of a parent that has none.
-cmake_minimum_required(VERSION 3.16...3.25)
+cmake_minimum_required(VERSION 3.16...4.4)
 if(TARGET baton::baton)
     return()
 endif()

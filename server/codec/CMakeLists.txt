@@ -15,13 +15,6 @@ add_custom_command(
     COMMENT "Compiling the .proto files"
     VERBATIM)
 
-# protobuf-c initializes a oneof's union with {0}, and relies on all of it being zero. GCC needs a flag for that.
-include(CheckCCompilerFlag)
-check_c_compiler_flag(-fzero-init-padding-bits=unions CAN_ZERO_WHOLE_UNIONS)
-if(CAN_ZERO_WHOLE_UNIONS)
-    set_source_files_properties(${WIRE_SOURCES} PROPERTIES COMPILE_OPTIONS -fzero-init-padding-bits=unions)
-endif()
-
 baton_room(codec
     SOURCES backup.c command_layouts.c copy.c entry.c field_rules.c frame.c frame_health.c frame_operations.c frame_raft.c
             layout_decode.c layout_encode.c outcome_layouts.c outcome_rules.c part_layouts.c snapshot_decoder.c

@@ -30,13 +30,15 @@ esac
     echo "tidy.sh: $build isn't built: tests/run.sh build" >&2
     exit 1
 }
-output=$(mktemp)
-trap 'rm -f "$output"' EXIT
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+output=$scratch/output
+sed 's/ -fzero-init-padding-bits=unions//' "$build/compile_commands.json" >"$scratch/compile_commands.json" # clang rejects this option
 status=0
 
 # tidy FOLDERS CHECKS: without _FORTIFY_SOURCE, whose macros hide the C library's functions from the checks.
 tidy() {
-    run-clang-tidy -quiet -j "$(nproc)" -p "$build" -checks="$2" -extra-arg=-U_FORTIFY_SOURCE -extra-arg=-O0 -extra-arg=-Werror \
+    run-clang-tidy -quiet -j "$(nproc)" -p "$scratch" -checks="$2" -extra-arg=-U_FORTIFY_SOURCE -extra-arg=-O0 -extra-arg=-Werror \
         -extra-arg=-Xclang -extra-arg=-analyzer-config -extra-arg=-Xclang -extra-arg="max-nodes=$nodes" \
         "^$PWD/($1)/.*\\.c\$" >>"$output" 2>&1 || status=1
 }

@@ -26,7 +26,10 @@ if [ ! -x "$program" ]; then
     }
     tar -xf "$home/source.tar" -C "$home/source"
     # Not optimised: it is built more often than it has to be fast.
-    cmake -G Ninja -S "$home/source" -B "$home/build" -DBATON_TESTS=OFF -DCMAKE_C_FLAGS=-O0 >&2
+    flags=-O0
+    # Without this option, which CMakeLists.txt explains, a batond of 1.1.0 crashes if GCC 15 or later has compiled it.
+    ! cc -fzero-init-padding-bits=unions -E - </dev/null >/dev/null 2>&1 || flags="$flags -fzero-init-padding-bits=unions"
+    cmake -G Ninja -S "$home/source" -B "$home/build" -DBATON_TESTS=OFF -DCMAKE_C_FLAGS="$flags" >&2
     cmake --build "$home/build" --target batond baton >&2
     cp "$home/build/bin/baton" "$home"
     cp "$home/build/bin/batond" "$program.new"
