@@ -24,7 +24,9 @@ static bool turn_may_be_covered(const struct job *job, const struct firing *trig
 {
     for (const struct firing *other = job->firings; other < trigger; other++) {
         const struct turn *turn = &other->turns[index];
-        const bool has_run = turn->granted_ms < trigger->due_ms + EDGE_MS && turn->unlocked_ms + EDGE_MS > advised_ms;
+        const bool is_running = turn->unlocked_ms + EDGE_MS > trigger->due_ms;
+        const bool has_succeeded = turn->recorded_ms != NEVER && turn->recorded_ms + EDGE_MS > advised_ms;
+        const bool has_run = turn->granted_ms < trigger->due_ms + EDGE_MS && (is_running || has_succeeded);
         const bool is_triggered = other->id.trigger != 0 && turn->is_possible && other->due_ms + EDGE_MS > advised_ms;
         if (has_run || is_triggered) {
             return true;
@@ -33,10 +35,10 @@ static bool turn_may_be_covered(const struct job *job, const struct firing *trig
     return false;
 }
 
-/* The newest earlier firing whose turn was not over when status looked, or NULL. A rerun shares no run. */
+/* The newest earlier firing whose turn was not over when status looked, and that is no rerun, or NULL. */
 static struct firing *turn_find_partner(const struct job *job, struct firing *trigger, int index, int64_t advised_ms)
 {
-    for (struct firing *other = trigger; other > job->firings && trigger->rerun_ms == 0;) {
+    for (struct firing *other = trigger; other > job->firings;) {
         const struct turn *turn = &(--other)->turns[index];
         const int64_t end_ms = time_min(turn_find_end(other, index), turn->cancelled_ms);
         if (turn->is_possible && other->rerun_ms == 0 && end_ms > advised_ms + EDGE_MS) {
@@ -46,6 +48,28 @@ static struct firing *turn_find_partner(const struct job *job, struct firing *tr
     return NULL;
 }
 
+/* Whether both firings are, or rerun, the same planned firing. */
+static bool firings_do_same_work(const struct firing *a, const struct firing *b)
+{
+    const int64_t planned_ms = a->rerun_ms != 0 ? a->rerun_ms : a->id.planned_ms;
+    return planned_ms != 0 && planned_ms == (b->rerun_ms != 0 ? b->rerun_ms : b->id.planned_ms);
+}
+
+/* A rerun must not follow a success of the same work that status had not seen, and that began before the command. */
+static int64_t rerun_find_unseen_success(const struct job *job, const struct firing *rerun, int index,
+                                         int64_t advised_ms)
+{
+    int64_t success_ms = NEVER;
+    for (const struct firing *other = job->firings; other < rerun; other++) {
+        const struct turn *turn = &other->turns[index];
+        if (firings_do_same_work(rerun, other) && turn->success_granted_ms + EDGE_MS < rerun->due_ms &&
+            turn->recorded_ms > advised_ms + EDGE_MS) {
+            success_ms = time_min(success_ms, turn->recorded_ms);
+        }
+    }
+    return success_ms;
+}
+
 /* Excuse: shared-run. */
 static void trigger_derive(const struct job *job, struct firing *trigger, int64_t advised_ms)
 {
@@ -53,7 +77,9 @@ static void trigger_derive(const struct job *job, struct firing *trigger, int64_
         struct turn *turn = &trigger->turns[i];
         struct firing *partner = turn->is_possible ? turn_find_partner(job, trigger, i, advised_ms) : NULL;
         turn->is_owed &= turn->attempts > 0 || !turn_may_be_covered(job, trigger, i, advised_ms);
-        if (partner != NULL) {
+        if (trigger->rerun_ms != 0) {
+            turn->shared_ms = rerun_find_unseen_success(job, trigger, i, advised_ms);
+        } else if (partner != NULL) {
             struct turn *other = &partner->turns[i];
             turn->shared_ms = time_min(other->recorded_ms, other->shared_ms);
             other->shared_ms = time_min(other->shared_ms, turn->recorded_ms);

@@ -1158,6 +1158,21 @@ static void seen_trigger_follows_firing(struct builder *builder, bool is_broken)
     add_shared_run(builder, false, is_broken);
 }
 
+static void seen_rerun_follows_rerun(struct builder *builder, bool is_broken)
+{
+    static const char line[] = "baton trigger job --firing T --seen 0";
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    advise(builder, 65, is_broken ? 70 : 76, line);
+    for (int i = 0; i < 2; i++) {
+        struct action *action = add_advice(builder, 70 + 6 * i, VERB_TRIGGER);
+        action->line = builder_copy_text(builder, line);
+        action->trigger = (uint64_t)i + 1;
+        action->rerun_ms = minute(DUE);
+        add_run(builder, JOB, A, 71 + 6 * i, 72 + 6 * i, COMMAND_SUCCEEDED)->firing =
+            (struct firing_id){.trigger = action->trigger};
+    }
+}
+
 static void advice_ends_freeze(struct builder *builder, bool is_broken)
 {
     add_action(builder, 50, VERB_FREEZE, NONE, NONE);
@@ -1605,6 +1620,7 @@ static const struct test_case cases[] = {
     CASE(advice_triggers_during_retry, "5.advice-repeats-retry", "next-is-trigger"),
     CASE(firing_follows_seen_trigger, "5.advice-runs-job-twice", "shared-run"),
     CASE(seen_trigger_follows_firing, "5.advice-runs-job-twice", "shared-run"),
+    CASE(seen_rerun_follows_rerun, "5.advice-runs-job-twice", "shared-run"),
     CASE(advice_ends_freeze, "5.advice-defeats-pause", "next-is-resume"),
     CASE(advice_forces_paused_job, "5.advice-defeats-pause", "next-is-trigger"),
     CASE(advice_undrains_spare_host, "5.advice-defeats-drain", "next-is-undrain"),
