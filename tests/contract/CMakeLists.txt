@@ -26,7 +26,7 @@ if(NOT BATON_SANITIZE)
     baton_add_test(contract_fixed COMMAND contract --seed 11 --seeds 15 --steps 20000 LABELS long)
 endif()
 baton_add_test(contract_rolling_short COMMAND contract --rolling --seed 11 --seeds 1 --steps 10000)
-baton_add_test(contract_rolling COMMAND contract --rolling --seed 1 --seeds 10 --steps 10000 LABELS long)
+baton_add_test(contract_rolling COMMAND contract --rolling --seed 12 --seeds 10 --steps 10000 LABELS long)
 # Logs of earlier releases must replay as they were applied. The label `older` moves a test from CI to `tests/run.sh slow`.
 baton_add_test(contract_rules_3 COMMAND contract --seed 1 --seeds 10 --steps 20000 --rules 3 LABELS long older)
 baton_add_test(contract_rules_4 COMMAND contract --seed 1 --seeds 4 --steps 20000 --rules 4 LABELS long older)
