@@ -371,15 +371,27 @@ static bool is_cancellable(const struct contract_firing *firing)
            (firing->trigger != 0 || strstr("skipped frozen drained", firing->reason) == NULL);
 }
 
+/* Whether a running firing shares its run with the occurrence `name`. */
+static bool has_running_partner(struct contract_schedule *schedule, const char *name)
+{
+    for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
+        if (model_firing_is(at, "running") && model_shares_run(schedule, name, at)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void cancel_firings(struct contract_model *model, struct contract_schedule *schedule,
                            struct contract_answer *answer)
 {
     for (size_t i = schedule->n_firings; i > 0; i--) {
         char name[CONTRACT_TEXT];
-        if (!is_cancellable(&schedule->firings[i - 1])) {
+        contract_firing_name(&schedule->firings[i - 1], name);
+        if (!is_cancellable(&schedule->firings[i - 1]) ||
+            (model_live(schedule) > 0 && !has_running_partner(schedule, name))) {
             continue;
         }
-        contract_firing_name(&schedule->firings[i - 1], name);
         mark_stopped(model, schedule, name);
         model_ledger_settle_occurrence(model, schedule, name);
         answer->n_affected++;
@@ -395,10 +407,11 @@ void model_stop(struct contract_model *model, const struct contract_command *com
     const char *round = running_round(&all);
     for (size_t i = 0; i < all.n; i++) {
         stop_round(model, all.at[i], round);
+        if (!model_is_idle_job(model, all.at[i]->id)) {
+            cancel_firings(model, all.at[i], answer);
+        }
         if (model_live(all.at[i]) > 0) {
             stop_grants(model, all.at[i], command, answer);
-        } else if (!model_is_idle_job(model, all.at[i]->id)) {
-            cancel_firings(model, all.at[i], answer);
         }
     }
 }

@@ -1,11 +1,12 @@
 /* The commands that stop a job, and that end its halts (resume). Both apply to all schedules of the job.
  *
- * A stop revokes a schedule's live grants. If the schedule has none, the stop ends its open firings instead, with the
- * exceptions in is_to_be_stopped and apply_stop. In both cases it marks the occurrences as stopped, and later acquires
- * for them get ATTEMPTS_EXHAUSTED. The mark is stored with the remembered occurrences, which every acquire consults,
- * and not in the ledger. */
+ * A stop revokes a schedule's live grants, and ends the open firings that share their runs (joined.h). If the schedule
+ * has no grant, the stop ends its open firings, with the exceptions in is_to_be_stopped and apply_stop. In both cases
+ * it marks the occurrences as stopped, and later acquires for them get ATTEMPTS_EXHAUSTED. The mark is stored with the
+ * remembered occurrences, which every acquire consults, and not in the ledger. */
 #include "core/commands/apply.h"
 #include "core/ledger/halt.h"
+#include "core/ledger/joined.h"
 #include "core/ledger/settle.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
@@ -77,13 +78,25 @@ static void stop_round(struct lock_table *table, struct table_handle *handle, st
     }
 }
 
+static bool shares_live_run(const struct schedule_image *image, const struct firing_image *record)
+{
+    for (const struct firing_image *other = image->firings; other < image->firings + image->n_firings; other++) {
+        if (other->state == FIRING_RUNNING && (other->joined_round != 0 || record->joined_round != 0) &&
+            joined_round_of(other) == joined_round_of(record)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* True if a stop ends this open firing. A planned firing that is left out on purpose, by a skip, a pause or a drain,
  * stays as it is. */
-static bool is_to_be_stopped(const struct firing_image *record)
+static bool is_to_be_stopped(const struct schedule_image *image, const struct firing_image *record)
 {
     bool is_excused = record->reason == FIRING_REASON_SKIPPED || record->reason == FIRING_REASON_FROZEN ||
                       record->reason == FIRING_REASON_DRAINED;
-    return firing_is_waiting(record) && !record->is_ahead && (record->trigger != 0 || !is_excused);
+    return firing_is_waiting(record) && !record->is_ahead && (record->trigger != 0 || !is_excused) &&
+           (image->n_grants == 0 || shares_live_run(image, record));
 }
 
 /* Stops the oldest open firing, and stores the draft. Returns false if there is no such firing, or no room to mark
@@ -92,7 +105,7 @@ static bool stop_oldest_open(struct lock_table *table, struct table_handle *hand
 {
     struct schedule_draft *draft = &table->draft;
     size_t end = draft->image.n_firings;
-    while (end > 0 && !is_to_be_stopped(&draft->firings[end - 1])) {
+    while (end > 0 && !is_to_be_stopped(&draft->image, &draft->firings[end - 1])) {
         end--;
     }
     if (end == 0) {
@@ -127,13 +140,14 @@ void apply_stop(struct lock_table *table, const struct revoke_command *command, 
         if (slice_is_present(round)) {
             stop_round(table, handle, round);
         }
-        if (table->draft.image.n_grants > 0) {
-            outcome->n_affected += stop_running(table);
-            revoke_all(table, handle, &soft, outcome);
-        } else if (!job_runs_only_on_participants(table, table->draft.image.id)) {
+        if (!job_runs_only_on_participants(table, table->draft.image.id)) {
             for (; stop_oldest_open(table, handle); outcome->n_affected++) {
                 table_reopen_draft(table, handle);
             }
+        }
+        if (table->draft.image.n_grants > 0) {
+            outcome->n_affected += stop_running(table);
+            revoke_all(table, handle, &soft, outcome);
         }
     }
 }

@@ -95,6 +95,18 @@ SCENARIO(a_rerun_leaves_a_later_firing_that_waits_at_its_limit)
     baton_ok("status");
 }
 
+SCENARIO(a_stop_ends_both_firings_that_share_a_run)
+{
+    agent_start("a", LIMITED "- {job: dump, " NIGHTLY ", window: 2h, limit: heavy, shell: work 10m}\n");
+    trigger_job("reindex");
+    advance_to("03:05");
+    baton_ok("trigger dump --seen 0");
+    advance_to("03:20");
+    baton_ok("stop dump");
+    advance_to("04:00");
+    expect_int(execution_count("work"), 2);
+}
+
 SCENARIO(a_canary_with_an_open_turn_runs_once_and_the_round_goes_on)
 {
     static const char yaml[] =
