@@ -4917,7 +4917,7 @@ paths:
       - freezes
       summary: Get a freeze
       description: |-
-        Returns the active freeze with exactly this scope.
+        Returns the active freeze with exactly this scope, and the scope's planned pauses that have begun.
 
         An API token needs the role `read`.
       parameters:
@@ -10067,6 +10067,12 @@ components:
             $ref: '#/components/schemas/ClusterNode'
         change:
           $ref: '#/components/schemas/MemberChangeOrNull'
+        token_role:
+          description: |-
+            The role of the request's API token. Only on a node that requires API tokens.
+
+            Known values: `read`, `lock`, `admin`. A later release may add others.
+          type: string
     ClusterNode:
       description: One member.
       title: ClusterNode
@@ -11036,6 +11042,40 @@ components:
         changed:
           description: Only with `starts_at`. False if the pause is over, or was already planned with this duration and reason.
           type: boolean
+        begun_plans:
+          description: Only from `GET /freezes/{scope}`, and only if there are any. The scope's planned pauses that have begun and whose
+            end has not come, earliest first. Deleting the freeze ends them too, unless it is the freeze of a restore.
+          type: array
+          items:
+            $ref: '#/components/schemas/FreezeBegunPlans'
+    FreezeBegunPlans:
+      title: FreezeBegunPlans
+      type: object
+      required:
+      - scope
+      - actor
+      - reason
+      - starts_at
+      - expires_at
+      properties:
+        scope:
+          description: 'The schedules that a freeze covers: `*` for all, a schedule id, or an id prefix followed by `*`. At most 256
+            bytes.'
+          type: string
+        actor:
+          description: 'Who requests the freeze: 1 to 256 bytes of printable ASCII without spaces. Shown to rejected clients.'
+          type: string
+        reason:
+          description: 'The reason for the freeze: 1 to 1024 bytes of UTF-8. Shown to rejected clients.'
+          type: string
+        starts_at:
+          description: When it began.
+          type: string
+          format: date-time
+        expires_at:
+          description: When it ends.
+          type: string
+          format: date-time
     FreezeEvent:
       description: A freeze was set or has ended.
       title: FreezeEvent

@@ -2080,7 +2080,7 @@ paths:
       tags: [freezes]
       security: [{token: [read]}, {}]
       summary: Get a freeze
-      description: Returns the active freeze with exactly this scope.
+      description: Returns the active freeze with exactly this scope, and the scope's planned pauses that have begun.
       parameters:
         - $ref: "#/components/parameters/Consistency"
       responses:
@@ -2096,6 +2096,13 @@ paths:
                 hour:
                   summary: Half an hour is left
                   value: *freeze
+                merged:
+                  summary: A planned pause has begun during the freeze
+                  value:
+                    {scope: nightly-*, reason: the database is being moved, actor: alice, ttl_ms: 3600000, remaining_ms: 1800000,
+                     created_at: "2026-03-01T01:30:00.312Z", expires_at: "2026-03-01T02:30:00.312Z",
+                     begun_plans: [{scope: nightly-*, actor: bob, reason: audit, starts_at: "2026-03-01T01:45:00.000Z",
+                                    expires_at: "2026-03-01T02:15:00.000Z"}]}
         "400": {$ref: "#/components/responses/BadRequest"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -3046,6 +3053,7 @@ paths:
                         match_index: 2048
                         version: 1.1.0
                     change: {name: n4, state: joining}
+                    token_role: read
         "400": {$ref: "#/components/responses/BadQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
         "403": {$ref: "#/components/responses/Forbidden"}
@@ -6587,6 +6595,26 @@ components:
         changed:
           description: Only with `starts_at`. False if the pause is over, or was already planned with this duration and reason.
           type: boolean
+        begun_plans:
+          description: >-
+            Only from `GET /freezes/{scope}`, and only if there are any. The scope's planned pauses that have begun and whose end
+            has not come, earliest first. Deleting the freeze ends them too, unless it is the freeze of a restore.
+          type: array
+          maxItems: 400
+          items:
+            type: object
+            additionalProperties: false
+            required: [scope, actor, reason, starts_at, expires_at]
+            properties:
+              scope: {$ref: "#/components/schemas/FreezeScope"}
+              actor: *freeze_actor
+              reason: *freeze_reason
+              starts_at:
+                description: When it began.
+                $ref: "#/components/schemas/Instant"
+              expires_at:
+                description: When it ends.
+                $ref: "#/components/schemas/Instant"
     FreezeList:
       type: object
       additionalProperties: false
@@ -8590,6 +8618,10 @@ components:
           oneOf:
             - $ref: "#/components/schemas/MemberChange"
             - type: "null"
+        token_role:
+          description: The role of the request's API token. Only on a node that requires API tokens.
+          type: string
+          enum: [read, lock, admin]
     ClusterNode:
       description: One member.
       type: object

@@ -328,7 +328,9 @@ void api_render_timetables(const struct timetable_view *timetables, size_t n, bo
 void api_render_firings(const struct firing_view *firings, size_t n, struct api_answer *answer);
 void api_render_group(const struct group_view *group, struct api_answer *answer);
 void api_render_groups(const struct group_view *groups, size_t n, bool more, struct api_answer *answer);
-void api_render_freeze(const struct freeze_view *freeze, struct api_answer *answer);
+/* `plans` are the planned pauses of the freeze's scope that have begun. */
+void api_render_freeze(const struct freeze_view *freeze, const struct planned_pause *const *plans, size_t n_plans,
+                       struct api_answer *answer);
 void api_render_freezes(const struct freeze_view *freezes, size_t n, bool more, struct api_answer *answer);
 void api_render_planned_pauses(const struct freeze_view *pauses, size_t n, bool more, struct api_answer *answer);
 /* Renders 404 for a request whose subject, such as a policy, timetable, group, freeze or host, doesn't exist. The text
@@ -430,6 +432,7 @@ struct api_cluster {
     const struct api_node *nodes;
     size_t n_nodes;
     const struct member_view *change; /* the membership change in progress; NULL: none */
+    const char *token_role;           /* of the request's API token; NULL: it has none */
 };
 void api_render_cluster(const struct api_cluster *cluster, struct api_answer *answer);
 /* Renders 202 for a request to join: the membership change is recorded, and the leader will carry it out. */

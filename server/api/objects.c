@@ -193,6 +193,15 @@ void render_freeze_fields(struct json_writer *json, const struct freeze_view *fr
     json_put_instant(json, "expires_at", freeze->expires_wall_ms);
 }
 
+void render_plan_fields(struct json_writer *json, const struct planned_pause *pause)
+{
+    json_put_text(json, "scope", pause->scope);
+    json_put_text(json, "actor", pause->actor);
+    json_put_text(json, "reason", pause->reason);
+    json_put_instant(json, "starts_at", pause->start_s * 1000);
+    json_put_instant(json, "expires_at", planned_pause_end_ms(pause));
+}
+
 void render_drain_fields(struct json_writer *json, const struct freeze_view *drain)
 {
     json_put_text(json, "actor", drain->actor);

@@ -245,10 +245,20 @@ void api_render_group(const struct group_view *group, struct api_answer *answer)
     answer_end(&json);
 }
 
-void api_render_freeze(const struct freeze_view *freeze, struct api_answer *answer)
+void api_render_freeze(const struct freeze_view *freeze, const struct planned_pause *const *plans, size_t n_plans,
+                       struct api_answer *answer)
 {
     struct json_writer json = answer_begin(answer, 200);
     render_freeze_fields(&json, freeze);
+    if (n_plans > 0) {
+        json_begin(&json, "begun_plans", '[');
+        for (size_t i = 0; i < n_plans; i++) {
+            json_begin(&json, NULL, '{');
+            render_plan_fields(&json, plans[i]);
+            json_end(&json, '}');
+        }
+        json_end(&json, ']');
+    }
     answer_end(&json);
 }
 

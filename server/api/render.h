@@ -26,6 +26,7 @@ void render_group_fields(struct json_writer *json, const struct group_view *grou
 /* Writes the field `blocked_by`, if the API defines a value of it for this outcome code. */
 void render_blocked_by(struct json_writer *json, enum outcome_code code);
 void render_freeze_fields(struct json_writer *json, const struct freeze_view *freeze);
+void render_plan_fields(struct json_writer *json, const struct planned_pause *pause);
 void render_drain_fields(struct json_writer *json, const struct freeze_view *drain);
 /* Writes the field `drain`, which is null if `drain` is NULL. */
 void render_drain(struct json_writer *json, const struct freeze_view *drain);

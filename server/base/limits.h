@@ -164,7 +164,7 @@
 /* Planned pauses that have not ended. Each of their scopes also counts as one freeze. Past it: 507 `capacity` for a new
  * one. */
 #define LIMIT_PLANNED_PAUSES     10000u
-/* Planned pauses in the status of one job. Past it: the earliest are shown. */
+/* Planned pauses in the status of one job, or shown with one freeze. Past it: the earliest are shown. */
 #define LIMIT_JOB_PLANNED_PAUSES 400u
 
 /* ---- Timetables and firings ---- */

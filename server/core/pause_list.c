@@ -28,3 +28,18 @@ size_t lock_table_list_planned_pauses(const struct lock_table *table, const stru
     }
     return n;
 }
+
+size_t lock_table_list_begun_pauses(const struct lock_table *table, struct slice scope,
+                                    const struct planned_pause *pauses[LIMIT_JOB_PLANNED_PAUSES])
+{
+    size_t n = 0;
+    struct ordered_cursor at = ordered_seek(&table->fleet.pauses, &(struct planned_pause){.scope = scope});
+    for (const struct planned_pause *pause; n < LIMIT_JOB_PLANNED_PAUSES &&
+                                            (pause = planned_pauses_next(&at)) != NULL &&
+                                            slice_equal(pause->scope, scope);) {
+        if (pause->has_begun) {
+            pauses[n++] = pause;
+        }
+    }
+    return n;
+}

@@ -86,6 +86,8 @@ void request_show_cluster(struct request *request)
     struct api_answer answer;
     fill(&facts, request->service);
     fill_hosts(&facts, request);
+    const struct permit *permit = token_permit(request->token);
+    facts.cluster.token_role = permit != NULL ? permit_role_name(permit->role) : NULL;
     api_answer_init(&answer);
     api_render_cluster(&facts.cluster, &answer);
     request_answer(request, &answer);

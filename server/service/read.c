@@ -102,7 +102,9 @@ static void show_freeze(struct request *request, struct lock_table *table, struc
     struct freeze_view freeze;
     if (lock_table_freeze_of(table, request->parsed.name, &freeze)) {
         age_freezes(&freeze, 1, time_since_entry_ms(request, table));
-        api_render_freeze(&freeze, answer);
+        const struct planned_pause *plans[LIMIT_JOB_PLANNED_PAUSES];
+        size_t n_plans = lock_table_list_begun_pauses(table, freeze.scope, plans);
+        api_render_freeze(&freeze, plans, n_plans, answer);
     } else {
         api_render_missing(&request->parsed, answer);
     }

@@ -50,6 +50,7 @@
     ASSET(FILE, reasons, js, SCRIPT)                                                                                   \
     ASSET(FILE, remembered, js, SCRIPT)                                                                                \
     ASSET(FILE, report, js, SCRIPT)                                                                                    \
+    ASSET(FILE, rerun, js, SCRIPT)                                                                                     \
     ASSET(FILE, rounds, js, SCRIPT)                                                                                    \
     ASSET(FILE, status, js, SCRIPT)                                                                                    \
     ASSET(FILE, stream, js, SCRIPT)                                                                                    \
@@ -58,6 +59,7 @@
     ASSET(FILE, timetables, js, SCRIPT)                                                                                \
     ASSET(FILE, token, js, SCRIPT)                                                                                     \
     ASSET(FILE, totals, js, SCRIPT)                                                                                    \
+    ASSET(FILE, unpausing, js, SCRIPT)                                                                                 \
     ASSET(FILE, verbs, js, SCRIPT)
 
 #define TAKE_IN(symbol, path, type, file)                                                                              \

@@ -94,6 +94,8 @@ def test_every_role_on_every_route():
                 if not is_allowed and operation.role == "admin":
                     check("admin.bundle" in answer.json["detail"], f"{operation.name} as {role}: {answer!r}")
                 asked += 1
+        told = [node.request("GET", "/cluster", None, bearer(secret)).json["token_role"] for secret in roles.values()]
+        equal(told, list(roles), "the roles that GET /cluster names")
         return f"{asked} requests"
 
 

@@ -19,16 +19,10 @@ export async function a_token_is_asked_for_and_kept_nowhere() {
     await enter(page, reader);
     await live(page);
     await page.locator(".nodes li").first().waitFor();
-    await page.locator("#freeze").click();
-    for (const [label, value] of [["Scope", "*"], ["Your name", "eve"], ["Reason", "why not"]]) {
-        await page.locator("dialog").getByLabel(label, { exact: true }).fill(value);
-    }
-    await page.locator("dialog").getByRole("button", { name: "Pause", exact: true }).click();
-    await page.locator("dialog .error", { hasText: /./ }).waitFor(); // a reader may not, and is told so
-    await page.keyboard.press("Escape");
     await page.getByRole("button", { name: "Sign out" }).click();
     await enter(page, admin);
     await live(page);
+    check(await page.locator("#freeze").isEnabled(), "an admin may act");
     const kept = await page.evaluate(async () => JSON.stringify([
         { ...localStorage }, { ...sessionStorage }, document.cookie, location.href, history.state, await indexedDB.databases(),
         await caches?.keys(), document.documentElement.outerHTML,
@@ -62,7 +56,7 @@ export async function a_rejected_token_takes_its_data_off_the_page() {
     await enter(page, reader);
     await page.locator("#jobs").getByText("db.secret").waitFor();
     await page.goto(`${at}/#locks`);
-    await page.getByRole("button", { name: "Revoke db.secret" }).click();
+    await page.getByRole("button", { name: "Revoke db.secret", disabled: true }).waitFor();
     await order("remove_token", { cluster, name: "reader" });
     await page.locator("dialog", { hasText: "Unknown API token" }).waitFor();
     equal([await hasSecret(), page.url()], [false, `${at}/#locks`], "the old data, and the address");
@@ -117,12 +111,8 @@ export async function a_reader_with_prefixes_sees_its_jobs_and_their_hosts() {
     }
     const page = await open(`${at}/#/jobs/web.job`); // as from a notification
     await enter(page, team);
-    await page.getByRole("button", { name: "Pause…" }).click();
-    await page.locator("dialog").getByLabel("Your name").fill("ops");
-    await page.locator("dialog").getByLabel("Reason", { exact: true }).fill("maintenance");
-    await page.keyboard.press("Enter");
-    await page.locator("dialog .error", { hasText: "role" }).waitFor();
-    await page.keyboard.press("Escape");
+    await page.getByRole("button", { name: "Pause…", disabled: true }).waitFor();
+    await shoot(page, "job-read-only");
     await page.goto(`${at}/#/jobs/db.job`);
     await page.locator("#attention li", { hasText: "prefixes" }).waitFor();
     await shoot(page, "foreign-job");
@@ -130,5 +120,6 @@ export async function a_reader_with_prefixes_sees_its_jobs_and_their_hosts() {
     await page.locator("#hosts tbody th").first().waitFor();
     await page.locator("#jobs .name").first().waitFor();
     equal(await page.locator("#jobs .name, #hosts tbody th").allInnerTexts(), ["web.job", "web-1"], "jobs and hosts");
+    equal(await page.locator("button:enabled:visible", { hasText: /…$/ }).allInnerTexts(), [], "the actions that a reader is offered");
     equal(page.faults.filter((fault) => !/status of (401|403)/.test(fault)), [], "faults of the page, but for what was refused");
 }

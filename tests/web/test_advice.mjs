@@ -40,6 +40,20 @@ export async function a_halt_advises_the_retry_first_and_a_lost_host_can_be_left
     await close(page);
 }
 
+export async function an_advised_rerun_says_so_if_a_colleague_was_faster() {
+    const at = await rollingJob(["db-1"], "@manual");
+    await heartbeat(at, "db-1");
+    await run(at, "compact@db-1", "db-1", await trigger(at, "compact"), { outcome: "failed" });
+    const page = await open(`${at}/#/jobs/compact`);
+    await page.getByRole("button", { name: "Rerun compact on db-1…" }).click();
+    const retry = await trigger(at, "compact@db-1");
+    await page.locator("dialog .primary").click();
+    await page.locator("dialog").getByText(`Nothing was triggered, because the firing ${retry} is already waiting.`).waitFor();
+    await shoot(page, "rerun-not-needed");
+    await page.getByRole("button", { name: "OK" }).click();
+    await close(page);
+}
+
 export async function the_page_of_a_removed_job_has_its_note_and_its_history() {
     const at = await rollingJob(["db-1"], "@manual");
     await heartbeat(at, "db-1");
@@ -66,8 +80,8 @@ const CASES = [
     ["resume", { job: "j" }, "Resume", "DELETE /freezes/j {}"],
     ["resume", { job: "j", host: "h", halt: null }, "End the halt", "DELETE /schedules/j%40h/halt {}"],
     ["resume", { job: "j", without: "h" }, "Drain and resume", "PUT /hosts/h/drain {}", "DELETE /schedules/j/halt?holder=h {}"],
-    ["resume", { job: "j*" }, "Resume", "DELETE /freezes/j* {}"],
-    ["unfreeze", { job: "*" }, "Resume", "DELETE /freezes/* {}"],
+    ["resume", { job: "j*" }, "Resume all of j*", "DELETE /freezes/j* {}"],
+    ["unfreeze", { job: "*" }, "Resume all of *", "DELETE /freezes/* {}"],
     ["revoke", { job: "j", token: "7", reason: "stuck" }, "Revoke", 'POST /locks/j/revoke {"token":7,"force":false}'],
     ["revoke", { job: "j", token: "7", force: null }, "Revoke", 'POST /locks/j/revoke {"token":7,"force":true}'],
     ["drain", { host: "h" }, "Drain", "PUT /hosts/h/drain {}"],
@@ -104,6 +118,9 @@ export async function every_advised_verb_is_a_button_a_link_or_a_command() {
     const { nodes: { n1: at } } = await order("single");
     const page = await open(at);
     await live(page);
+    for (const scope of ["j", "j*", "*"]) {
+        await request("PUT", `${at}/freezes/${scope}`, { actor: "ops", reason: "test", ttl_ms: 600000 });
+    }
     const sent = [];
     await page.route("**", (route) => {
         const asked = route.request();

@@ -1,7 +1,7 @@
-// The dialogs that set, plan and cancel a pause, and what they refuse.
+// The dialogs that set, plan, cancel and end a pause, and what they refuse.
 import { shared, unique } from "./shared.mjs";
-import { act, declare, go, lookEverywhere } from "./steps.mjs";
-import { close, equal, live, open, request } from "./world.mjs";
+import { act, daily, declare, go, lookEverywhere, occurrenceOf } from "./steps.mjs";
+import { check, close, equal, live, open, request, shoot } from "./world.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 
@@ -79,7 +79,7 @@ export async function the_pause_dialog_refuses_to_shorten_a_pause_or_a_plan() {
 }
 
 export async function the_pause_dialog_plans_a_pause_and_a_button_cancels_it() {
-    const { job, page, pauses } = await openJob();
+    const { at, job, page, pauses } = await openJob();
     const plans = async () => (await pauses(true)).map(({ starts_at, ttl_ms }) => [starts_at, ttl_ms / 3600000]);
     await page.getByRole("button", { name: "Pause…" }).click();
     await submit(page, { Start: "2020-01-01T00:00" });
@@ -101,8 +101,61 @@ export async function the_pause_dialog_plans_a_pause_and_a_button_cancels_it() {
     await go(page, "Cluster and locks");
     await page.locator("#planned li", { hasText: job }).waitFor();
     await lookEverywhere(page, "pause-planned-list", "#planned");
-    await act(page, await cancel(2099).getAttribute("aria-label"), "Cancel the pause");
+    await cancel(2099).click();
+    await page.locator("dialog").getByText("by bob: deploy").waitFor();
+    await request("PUT", `${at}/freezes/${job}`, { actor: "carol", reason: "audit", ttl_ms: DAY_MS, starts_at: START.utc });
+    await page.getByRole("button", { name: "Cancel the pause", exact: true }).click();
+    await refusal(page, "Nothing was done");
+    await page.getByRole("button", { name: "Cancel the pause", exact: true }).click();
     await cancel(2099).waitFor({ state: "detached" });
     equal(await plans(), [], "after cancelling in the list");
     await close(page);
+}
+
+export async function resume_ends_only_the_pauses_that_its_dialog_has_shown() {
+    const { at, job, page, pauses } = await openJob();
+    const pause = (/** @type {object} */ fields) => request("PUT", `${at}/freezes/${job}`, { reason: "audit", ttl_ms: DAY_MS, ...fields });
+    const dialog = page.locator("dialog");
+    const resume = dialog.getByRole("button", { name: "Resume" });
+    await pause({ actor: "alice" });
+    await pause({ actor: "later", starts_at: START.utc });
+    await page.getByRole("button", { name: "Resume…" }).waitFor();
+    await page.getByRole("button", { name: "Pause…" }).click();
+    await dialog.getByText("replaces the one by alice: audit").waitFor();
+    await shoot(page, "pause-again");
+    await page.keyboard.press("Escape");
+
+    await page.getByRole("button", { name: "Resume…" }).click();
+    await dialog.getByText("by alice: audit").waitFor();
+    const begun = { actor: "carol", ttl_ms: DAY_MS / 2, starts_at: occurrenceOf(daily().planned) }; // ends first, so the freeze stays bob's
+    for (const colleague of [{ actor: "bob" }, begun]) {
+        await pause(colleague);
+        await resume.dblclick({ delay: 100 });
+        await dialog.getByText(`by ${colleague.actor}: audit`).waitFor();
+        await refusal(page, "Nothing was done");
+        equal((await pauses(false)).map(({ actor }) => actor), ["bob"], "who has paused the job");
+    }
+    equal(await dialog.getByText("by later").count(), 0, "plans that have not begun");
+    await lookEverywhere(page, "resume-changed", "dialog");
+    await resume.click();
+    await accepted(page);
+    equal(await pauses(false), [], "after the second confirmation");
+    await request("DELETE", `${at}/freezes/${job}?starts_at=${START.utc}`);
+    await close(page);
+}
+
+export async function the_pause_dialog_explains_a_bad_name_a_blank_reason_and_a_lost_response() {
+    const { job, page } = await openJob();
+    const fault = (/** @type {string} */ label) => page.getByLabel(label, { exact: true }).evaluate((input) => input.validationMessage);
+    await page.getByRole("button", { name: "Pause…" }).click();
+    await submit(page, { "Your name": "Jürgen", Reason: "  " });
+    check((await fault("Your name")).includes("can’t contain “ü”"), "the name's fault");
+    check((await fault("Reason")).includes("Spaces alone"), "the reason's fault");
+    for (const lose of [(route) => route.abort(), (route) => route.fulfill({ status: 502, body: "Bad Gateway" })]) {
+        await page.route(`**/freezes/${job}`, lose, { times: 1 });
+        await Promise.all([page.waitForRequest(`**/freezes/${job}`), submit(page, {})]);
+        await refusal(page, "may have taken effect, or still may");
+    }
+    await shoot(page, "pause-no-response");
+    await page.context().close();
 }

@@ -1,5 +1,5 @@
 // Rolling jobs, halts, stops, reruns and skipped firings. Each test has its own node.
-import { acquire, act, daily, declare, firingsOf, go, occurrenceOf, rollingJob, row, run, trigger } from "./steps.mjs";
+import { acquire, act, daily, declare, firingsOf, go, lookEverywhere, occurrenceOf, rollingJob, row, run, trigger } from "./steps.mjs";
 import { check, close, equal, live, lookForBarriers, open, order, request, shoot, until } from "./world.mjs";
 
 const SUCCEEDED = { outcome: "succeeded" };
@@ -90,6 +90,28 @@ export async function a_round_is_rerun_on_one_host_or_on_all() {
     await act(page, RERUN, "Rerun", region(page, "Rounds").locator("tr[aria-current]"));
     await page.getByRole("button", { name: "Show the current round" }).click();
     await showsTurns(page, ["db-1 waiting", "db-2 waiting"]);
+    await close(page);
+}
+
+export async function a_halted_round_is_rerun_on_its_failed_hosts_by_default() {
+    const hosts = ["db-1", "db-2", "db-3", "db-4"];
+    const at = await rollingJob(hosts, "@manual");
+    const round = await trigger(at, "compact");
+    await run(at, "compact@db-1", "db-1", round, SUCCEEDED);
+    await run(at, "compact@db-2", "db-2", round, { outcome: "failed" });
+    const page = await open(`${at}/#/jobs/compact`);
+    await page.getByRole("button", { name: "Rerun…", exact: true }).click();
+    await page.getByText("Still waiting for their turn: db-3, db-4. They follow").waitFor();
+    await lookEverywhere(page, "rerun-halted", "dialog");
+    await page.getByLabel("Every host").check();
+    await page.locator("dialog .warning", { hasText: "db-3, db-4. Each can run twice" }).waitFor();
+    await shoot(page, "rerun-halted-all");
+    await page.keyboard.press("Escape");
+    await act(page, "Rerun…", "Rerun");
+    const firings = await Promise.all(hosts.map((host) => firingsOf(at, `compact@${host}`)));
+    equal(firings.map(({ length }) => length), [1, 2, 1, 1], "the firings of each host");
+    await run(at, "compact@db-2", "db-2", firings[1][0].occurrence, SUCCEEDED);
+    equal((await acquire(at, "db-3", round)).status, 201, "the next host");
     await close(page);
 }
 

@@ -60,6 +60,9 @@ void api_render_cluster(const struct api_cluster *cluster, struct api_answer *an
     } else {
         json_put_null(&json, "change");
     }
+    if (cluster->token_role != NULL) {
+        json_put_word(&json, "token_role", cluster->token_role);
+    }
     answer_end(&json);
 }
 

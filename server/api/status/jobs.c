@@ -131,11 +131,7 @@ static void put_planned_pauses(struct json_writer *json, const struct job_status
     for (size_t i = 0; i < job->n_planned_pauses; i++) {
         const struct planned_pause *pause = job->planned_pauses[i];
         json_begin(json, NULL, '{');
-        json_put_text(json, "scope", pause->scope);
-        json_put_text(json, "actor", pause->actor);
-        json_put_text(json, "reason", pause->reason);
-        json_put_instant(json, "starts_at", pause->start_s * 1000);
-        json_put_instant(json, "expires_at", planned_pause_end_ms(pause));
+        render_plan_fields(json, pause);
         json_put_flag_if_set(json, "partial", planned_pause_is_of_participants(pause, job->id));
         json_end(json, '}');
     }

@@ -1,11 +1,16 @@
 /* Checks requests against a permit. */
 #include "core/model/permit.h"
 
-bool permit_role_parse(struct slice name, enum permit_role *role)
+const char *permit_role_name(enum permit_role role)
 {
     static const char *const names[] = {[PERMIT_READ] = "read", [PERMIT_LOCK] = "lock", [PERMIT_ADMIN] = "admin"};
+    return names[role];
+}
+
+bool permit_role_parse(struct slice name, enum permit_role *role)
+{
     for (int i = PERMIT_READ; i <= PERMIT_ADMIN; i++) {
-        if (slice_equal(name, slice_of(names[i]))) {
+        if (slice_equal(name, slice_of(permit_role_name((enum permit_role)i)))) {
             *role = (enum permit_role)i;
             return true;
         }

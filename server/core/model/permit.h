@@ -25,6 +25,7 @@ struct permit {
     struct slice holder; /* the only holder name under which it may lock; absent: any */
 };
 
+const char *permit_role_name(enum permit_role role);
 /* Parses "read", "lock" or "admin". */
 bool permit_role_parse(struct slice name, enum permit_role *role) MUST_CHECK;
 

@@ -1,13 +1,10 @@
-// What admins do here: resume, stop, trigger or acknowledge a job; revoke a lock; drain or forget a host.
+// What admins do here: stop or acknowledge a job; revoke a lock; drain or forget a host.
 import { ask, OWN_ORIGIN } from "./api.js";
-import { countdown, duration, moment } from "./clock.js";
+import { countdown } from "./clock.js";
 import { field, question, whoAndWhy } from "./dialog.js";
 import { el } from "./dom.js";
-import { reasonSuffix } from "./reasons.js";
-import { isRolling } from "./status.js";
 
 const HOUR_MS = 3600000;
-const LISTED_HOSTS = 20; // that a job's status has at most
 const LENGTHS = [
     ["30 minutes", HOUR_MS / 2], ["1 hour", HOUR_MS], ["2 hours", 2 * HOUR_MS], ["4 hours", 4 * HOUR_MS],
     ["12 hours", 12 * HOUR_MS], ["1 day", 24 * HOUR_MS], ["2 days", 48 * HOUR_MS], ["3 days", 72 * HOUR_MS], ["7 days", 168 * HOUR_MS],
@@ -62,18 +59,6 @@ export function askRevoke(lock, remaining, done) {
     look();
 }
 
-export function askResume(id, freeze, done) {
-    question(`Resume ${id}`, {
-        content: [
-            el("p", {}, `Paused by ${freeze.actor}${reasonSuffix(freeze.reason)}`),
-            freeze.scope.endsWith("*") && el("p", { class: "warning" }, `This ends the pause of ${freeze.scope}, so it resumes every job in that scope.`),
-            ...whoAndWhy(false),
-        ],
-        verb: freeze.scope.endsWith("*") ? `Resume all of ${freeze.scope}` : "Resume",
-        act: (values) => remove(`/freezes/${encodeURIComponent(freeze.scope)}`, values).then(done),
-    });
-}
-
 export function askAck(id, done) {
     question(`Acknowledge ${id}`, {
         content: [
@@ -109,64 +94,6 @@ export function askStop({ id, job }, done) {
         verb: "Stop",
         isDanger: true,
         act: ({ actor, reason }) => ask("POST", `/schedules/${name}/stop`, { actor, reason }).then(done),
-    });
-}
-
-/** What would keep a triggered firing from starting now, as far as the job's status tells. */
-function obstacleOf(job, host) {
-    if (job?.freeze) {
-        return "The job is paused.";
-    }
-    if (job?.halt && job.halt.host !== host) {
-        return `The job is halted by ${job.halt.host}.`;
-    }
-    if (job?.agentless) {
-        return job.holders.length > 0 ? "The job is running." : "Nothing starts by itself.";
-    }
-    if (job?.hosts?.every(({ state }) => state === null)) {
-        return "No agent has reported this job.";
-    }
-    if (job?.state === "no_host" || (job?.hosts?.length < LISTED_HOSTS && job.hosts.every(({ state, drained }) => state !== "up" || drained))) {
-        return "No host of this job is up and undrained.";
-    }
-    return job?.holders.length > 0 && "The job is running.";
-}
-
-/** How to start a job that has no agent. Status names no kind of client for a rolling job, or for one that has never run. */
-function manualStart(job, instant) {
-    const where = isRolling(job) ? "on each host that should run it" : "on one host";
-    if (job.scripted) {
-        return `No agent has this job, so start its script ${where} afterwards.`;
-    }
-    const mayHaveScript = isRolling(job) || !(job.last_success_at || job.recent.some(({ token }) => token));
-    const script = instant ? " A script misses this rerun unless it sends \"reruns\": true in JSON." : " If the job has a script instead, start that.";
-    return `No agent has this job, so run its baton run line ${where} afterwards, with --occurrence and the trigger’s name from the history.${mayHaveScript ? script : ""}`;
-}
-
-/** Returns a function that sends the trigger. Calling it again after a timeout opens no second firing. */
-export function triggerOnce(id) {
-    const key = crypto.getRandomValues(new Uint32Array(4)).join("-");
-    return (body) => ask("POST", `/schedules/${encodeURIComponent(id)}/trigger`, body, { ...OWN_ORIGIN, "Idempotency-Key": key });
-}
-
-/** `job` is null if the cluster has no status. `firing` is the instant to rerun, and `host` one host of a rolling job. */
-export function askTrigger({ id, job, timetable }, done, firing, host) {
-    const instant = job?.scripted ? undefined : firing; // a script takes a plain trigger, but no rerun
-    const obstacle = obstacleOf(job, host);
-    const target = host ? `${id}@${host}` : id;
-    const send = triggerOnce(target);
-    const runner = host ?? (isRolling(job) ? "every host of the job" : job?.agentless ? "one host" : "one of the job’s agents");
-    question(`Rerun ${target}`, {
-        content: [
-            el("p", {}, `Triggers an extra firing now, which ${runner} runs. Past and planned firings stay as they are.`),
-            job?.agentless && el("p", { class: "warning" }, manualStart(job, instant)),
-            instant && el("p", {}, `It repeats the firing of ${moment(instant)}: the job gets that instant as BATON_PLANNED_AT.`),
-            obstacle && el("p", { class: "warning" },
-                `${obstacle} The firing is missed unless it can start within ${duration(timetable?.window_ms ?? HOUR_MS)}.`),
-            ...whoAndWhy(),
-        ],
-        verb: "Rerun",
-        act: ({ actor, reason }) => send({ actor, reason, rerun_of: instant }).then(done),
     });
 }
 

@@ -1,4 +1,5 @@
 // A problem's advised actions in the service's order, and below them the alternative. What the page cannot do is shown as a command.
+import { adminOnly } from "./dialog.js";
 import { el } from "./dom.js";
 import { offerFor } from "./verbs.js";
 
@@ -30,7 +31,7 @@ function control(action, { command, isFirst, done }) {
         return linkTo(offer);
     }
     const click = () => /** @type {typeof offer} */ (offerFor(action)).open(done); // a new offer, since a trigger's key serves one dialog
-    return el("button", { type: "button", class: isFirst && !offer.isRisky && "primary", title: command, on: { click } }, `${offer.label}…`);
+    return el("button", { type: "button", class: isFirst && !offer.isRisky && "primary", title: command, ...adminOnly(), on: { click } }, `${offer.label}…`);
 }
 
 /**

@@ -12,6 +12,7 @@ export const OWN_ORIGIN = { "Baton-Origin": location.origin };
 
 let secret = rememberedToken();
 let tell = () => {};
+let role; // of the token; unknown if the node wants none, or is too old to say
 
 function describe({ code, field, detail }) {
     if (code === "unknown_field") { // behind a load balancer, the page can be newer than the node that responds
@@ -32,11 +33,22 @@ class Problem extends Error {
 
 export const silence = () => new Problem(0, { detail: `${location.host} is not responding.` });
 
+/** A node may apply a write after the page, a proxy or the node itself has given up waiting for the result. */
+const uncertainty = (status) => new Problem(status, {
+    detail: `No result came from ${location.host}, but the action may have taken effect, or still may. Check that before you try again.`,
+});
+
 const unexpected = (response) => ({ detail: `Unexpected response: HTTP ${response.status}.` });
 
 export function hasToken() {
     return secret !== "";
 }
+
+export function noteRole(given) {
+    role = given;
+}
+
+export const mayAct = () => role === undefined || role === "admin";
 
 export function useToken(token, remember) {
     if (remember) {
@@ -82,7 +94,10 @@ export async function refusal(response) {
     return problem;
 }
 
-/** The answer's body; `began` is when it was asked for, by this machine's monotonic clock. */
+/**
+ * The answer's body; `began` is when it was asked for, by this machine's monotonic clock.
+ * @param {object | null} body
+ */
 export async function ask(method, path, body = null, more = method === "GET" ? {} : OWN_ORIGIN) {
     const began = performance.now();
     let response;
@@ -94,10 +109,13 @@ export async function ask(method, path, body = null, more = method === "GET" ? {
             signal: AbortSignal.timeout(TIMEOUT_MS),
         });
     } catch {
-        throw silence();
+        throw method === "GET" ? silence() : uncertainty(0);
     }
     noteDate(response.headers.get("Date"));
     const kind = response.headers.get("Content-Type") ?? "";
+    if (method !== "GET" && (response.status === 504 || (response.status >= 500 && !kind.includes("json")))) {
+        throw uncertainty(response.status);
+    }
     if (!response.ok && !(path === "/health" && response.status === 503 && kind === "application/json")) {
         throw await refusal(response); // 503 with plain JSON is the health of a node that can't serve
     }

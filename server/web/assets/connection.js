@@ -1,5 +1,5 @@
 // Whether the node is there, and lets this page in.
-import { ask, hasToken, onToken, OWN_ORIGIN } from "./api.js";
+import { ask, hasToken, noteRole, onToken, OWN_ORIGIN } from "./api.js";
 import { Stream } from "./stream.js";
 import { askToken } from "./token.js";
 
@@ -55,7 +55,7 @@ export class Connection {
     /** One request finds out whether a token is wanted; only then come the others. */
     async enter() {
         try {
-            await ask("GET", "/cluster");
+            noteRole((await ask("GET", "/cluster")).value.token_role);
             this.isIn = this.hasBeenIn = true;
             this.wantsToken = false;
             this.stream.start();

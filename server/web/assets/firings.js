@@ -1,5 +1,6 @@
 // Firings and runs, as text and as tables.
 import { duration, moment } from "./clock.js";
+import { adminOnly } from "./dialog.js";
 import { el, table } from "./dom.js";
 
 /**
@@ -257,7 +258,7 @@ export function rerunButton(entry, rerun) {
     const instant = isTrigger(entry) ? entry.rerun_of ?? undefined : entry.planned_at;
     return !["open", "running"].includes(entry.state) && el("button", {
         type: "button", value: entry.occurrence, "aria-label": `Rerun the firing of ${moment(instant ?? entry.planned_at)}${entry.host ? ` on ${entry.host}` : ""}`,
-        on: { click: () => rerun(instant) },
+        ...adminOnly(), on: { click: () => rerun(instant) },
     }, "Rerun…");
 }
 

@@ -1,8 +1,9 @@
 // What is paused, by whom, why, and for how much longer.
-import { askResume } from "./actions.js";
 import { read } from "./api.js";
 import { countdown } from "./clock.js";
+import { adminOnly } from "./dialog.js";
 import { el, put, Rows, setText } from "./dom.js";
+import { askResume } from "./unpausing.js";
 
 export class Freezes {
     constructor(place, { changed }) {
@@ -30,8 +31,8 @@ export class Freezes {
         const why = el("span", { class: "why" });
         const left = el("span", { class: "left" });
         const end = el("button", {
-            type: "button", "aria-label": `End the pause of ${freeze.scope}`,
-            on: { click: () => askResume(freeze.scope, freeze, this.changed) },
+            type: "button", "aria-label": `End the pause of ${freeze.scope}`, ...adminOnly(),
+            on: { click: () => askResume(freeze.scope, this.changed) },
         }, "End…");
         const element = el("li", {}, el("span", { class: "scope" }, freeze.scope), left, end, why);
         const fill = (newer) => {

@@ -1,6 +1,7 @@
 // The hosts that run agents, a page at a time. Those with an agent that is down lead the first page.
 import { askDrain, askForget, askUndrain } from "./actions.js";
 import { moment } from "./clock.js";
+import { adminOnly } from "./dialog.js";
 import { el, patch, put, Rows, setText, table } from "./dom.js";
 import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
@@ -95,7 +96,7 @@ export class Hosts {
     makeRow({ name }) {
         const element = el("tr", { "data-host": name });
         const button = (/** @type {string} */ verb, /** @type {typeof askDrain} */ act) =>
-            el("button", { type: "button", value: verb, "aria-label": `${verb} ${name}`, on: { click: () => act(name, this.wanted) } }, `${verb}…`);
+            el("button", { type: "button", value: verb, "aria-label": `${verb} ${name}`, ...adminOnly(), on: { click: () => act(name, this.wanted) } }, `${verb}…`);
         const fill = (/** @type {Host} */ host) => patch(element,
             el("th", { scope: "row" }, holderName(name)),
             el("td", {}, stateChip(host.phase ?? host.state, HOST_STATES), host.drain && stateChip("drained", HOST_STATES)),

@@ -1,20 +1,23 @@
 // The page of one job, at #/jobs/ID: its state and last error, its hosts, its firings or rounds, and what an admin can do to it.
-import { askAck, askResume, askRevoke, askStop, askTrigger, askUnack } from "./actions.js";
+import { askAck, askRevoke, askStop, askUnack } from "./actions.js";
 import { advice } from "./advice.js";
 import { read } from "./api.js";
 import { Axis } from "./axis.js";
 import { duration, endOf, fromNow, moment, zonedMoment } from "./clock.js";
+import { adminOnly } from "./dialog.js";
 import { el, patch, put } from "./dom.js";
 import { errorOf, explained, problemText, runResult, UNREPORTED } from "./firings.js";
 import { historyParts, listActions } from "./history.js";
 import { holderName } from "./holders.js";
 import { HOST_STATES } from "./hosts.js";
 import { lane } from "./lane.js";
-import { askPause, cancelButton } from "./pausing.js";
+import { askPause } from "./pausing.js";
 import { reasonSuffix } from "./reasons.js";
+import { askTrigger } from "./rerun.js";
 import { readFormerTurns, readRounds, Rounds } from "./rounds.js";
 import { causeText, findJob, findJobOfMember, isRolling, JOB_STATES, jobLink, jobUrl, readLocal, stateChip } from "./status.js";
 import { findMemberTimetable, findTimetable, listFirings, timetableFacts } from "./timetables.js";
+import { askResume, cancelButton } from "./unpausing.js";
 
 /** @typedef {import("./status.js").Job} Job */
 /** @typedef {{holder: string, token: number, acquired_at: string, revoking: boolean, release?: boolean, metadata: object | null, remaining_ms: number | null,
@@ -274,7 +277,7 @@ export class JobPage {
      * @param {object} attributes
      */
     button(label, act, attributes = {}) {
-        return el("button", { type: "button", value: label, ...attributes, on: { click: () => this.known && act(this.known) } }, label);
+        return el("button", { type: "button", value: label, ...attributes, ...adminOnly(), on: { click: () => this.known && act(this.known) } }, label);
     }
 
     /**
@@ -287,8 +290,8 @@ export class JobPage {
         return [
             job.acknowledgement ? this.button("End the acknowledgement…", (known) => askUnack(known.id, this.changed))
                 : JOB_STATES[job.state] === "bad" && this.button("Acknowledge…", (known) => askAck(known.id, this.changed)),
-            job.freeze ? this.button("Resume…", (known) => askResume(known.id, known.job?.freeze, this.changed))
-                : this.button("Pause…", (known) => askPause(known.id, this.changed)),
+            job.freeze && this.button("Resume…", (known) => askResume(known.job?.freeze?.scope ?? known.id, this.changed)),
+            this.button("Pause…", (known) => askPause(known.job ?? known, this.changed)),
             this.button("Stop…", (known) => askStop(known, this.changed), { disabled: !isActive }),
             this.button("Rerun…", (known) => askTrigger(known, this.changed),
                 timetable === null ? { disabled: true, title: "Only a job with a timetable can be triggered." } : {}),

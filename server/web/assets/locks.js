@@ -2,6 +2,7 @@
 import { askRevoke } from "./actions.js";
 import { hasToken, read, ROOT } from "./api.js";
 import { countdown, endOf, moment } from "./clock.js";
+import { adminOnly } from "./dialog.js";
 import { el, put, Rows, setText } from "./dom.js";
 import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
@@ -54,7 +55,7 @@ export class Locks {
         const since = el("span", { role: "cell", class: "since" });
         const state = el("span", { class: "chip warn" }, "revoked, not yet free");
         const revoke = el("button", {
-            type: "button", "aria-label": `Revoke ${lock.schedule_id}, held by ${lock.holder}`,
+            type: "button", "aria-label": `Revoke ${lock.schedule_id}, held by ${lock.holder}`, ...adminOnly(),
             on: { click: () => askRevoke(lock, lock.deadline - performance.now(), this.changed) },
         }, "Revoke…");
         const element = el("div", { role: "row" },

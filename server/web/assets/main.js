@@ -4,6 +4,7 @@ import { hasToken, signOut, silence } from "./api.js";
 import { Attention } from "./attention.js";
 import { Cluster, linked } from "./cluster.js";
 import { Connection, unreachable } from "./connection.js";
+import { adminOnly } from "./dialog.js";
 import { setText } from "./dom.js";
 import { Freezes } from "./freezes.js";
 import { Grid } from "./grid.js";
@@ -185,6 +186,7 @@ function heard(kind, data) {
 function linkChanged(why) {
     streamProblem = why;
     doubt();
+    Object.assign(place("freeze"), adminOnly());
     place("token").hidden = !connection.wantsToken;
     place("sign-out").hidden = !hasToken();
     if (connection.isIn) {

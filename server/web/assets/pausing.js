@@ -1,6 +1,6 @@
-// The dialogs that set a pause, plan one, and cancel a plan. They refuse the same mistakes as `baton pause`.
-import { lengthField, putFreeze, remove } from "./actions.js";
-import { ask, read, where } from "./api.js";
+// The dialogs that set a pause or plan one. They refuse the same mistakes as `baton pause`.
+import { lengthField, putFreeze } from "./actions.js";
+import { ask, read } from "./api.js";
 import { nodeNow, zonedMoment } from "./clock.js";
 import { field, question, whoAndWhy } from "./dialog.js";
 import { el, setText } from "./dom.js";
@@ -138,44 +138,17 @@ export function askFreeze(done) {
 }
 
 /**
- * @param {string} id
+ * @param {Pick<import("./status.js").Job, "id" | "freeze">} job
  * @param {() => void} done
  */
-export function askPause(id, done) {
+export function askPause({ id, freeze }, done) {
     question(`Pause ${id}`, {
-        content: [el("p", {}, "No host starts the job during the pause. A run that has started continues."), ...pauseFields()],
+        content: [
+            el("p", {}, "No host starts the job during the pause. A run that has started continues."),
+            freeze?.scope === id && el("p", { class: "warning" }, `A pause without a start replaces the one by ${freeze.actor}${reasonSuffix(freeze.reason)}`),
+            ...pauseFields(),
+        ],
         verb: "Pause",
         act: (/** @type {Fields} */ fields) => setPause({ ...fields, scope: id }).then(done),
     });
 }
-
-/**
- * @param {PlannedPause} pause
- * @param {() => void} done
- */
-function askCancel(pause, done) {
-    const { scope, starts_at } = pause;
-    const explain = (/** @type {Error & {status: number}} */ problem) => {
-        throw problem.status === 404 ? new Error("This pause is no longer planned. It has begun, or somebody has cancelled it.") : problem;
-    };
-    question(`Cancel the planned pause of ${scope}`, {
-        content: [
-            el("p", { class: "why" }, describePlan(pause)),
-            scope.endsWith("*") && el("p", { class: "warning" }, `This cancels the pause for every job in ${scope}.`),
-            ...whoAndWhy(false),
-        ],
-        verb: "Cancel the pause",
-        dismissal: "Keep it",
-        act: (/** @type {Fields} */ who) => remove(where(`/freezes/${encodeURIComponent(scope)}`, { starts_at }), who).then(done, explain),
-    });
-}
-
-/**
- * Its `value` makes `patch` replace the button when the plan changes.
- * @param {PlannedPause} pause
- * @param {() => void} done
- */
-export const cancelButton = (pause, done) => el("button", {
-    type: "button", value: describePlan(pause), "aria-label": `Cancel the pause of ${pause.scope} from ${zonedMoment(pause.starts_at)}`,
-    on: { click: () => askCancel(pause, done) },
-}, "Cancel…");

@@ -1,6 +1,7 @@
 // The pauses that are planned and have not begun, earliest first.
 import { el, patch, put, Rows } from "./dom.js";
-import { cancelButton, describePlan, readPauses } from "./pausing.js";
+import { describePlan, readPauses } from "./pausing.js";
+import { cancelButton } from "./unpausing.js";
 
 /** @typedef {import("./pausing.js").PlannedPause} PlannedPause */
 

@@ -41,12 +41,14 @@ export async function readRounds(job, member, selected) {
     /** @type {typeof page} */
     const original = rounds.some((round) => round.retried) ? await readLocal(path, { limit }) : page;
     const find = (/** @type {string} */ name) => rounds.find((round) => round.occurrence === name);
-    const occurrence = selected ?? job.round?.occurrence;
+    /** @type {(occurrence: string) => Promise<FullRound | undefined>} */
+    const load = async (occurrence) => find(occurrence) ?? (await readLocal(path, { occurrence, retries: true })).rounds[0];
+    const current = job.round ? await load(job.round.occurrence) : undefined;
     /** @type {FullRound | undefined} */
-    const shown = (occurrence && (find(occurrence) ?? (await readLocal(path, { occurrence, retries: true })).rounds[0])) ?? rounds[0];
+    const shown = (selected === null ? current : await load(selected)) ?? rounds[0];
     const older = (more && member ? await listFirings(member) : [])
         .filter((firing) => !find(firing.occurrence) && firing.planned_at <= (rounds.at(-1)?.planned_at ?? ""));
-    return { rounds, older, shown, turns: original.rounds.flatMap((round) => round.hosts) };
+    return { rounds, older, current, shown, turns: original.rounds.flatMap((round) => round.hosts) };
 }
 
 /**
@@ -81,6 +83,15 @@ function resultOf(turn, job) {
     }
     const isDrained = job.hosts?.find((host) => host.name === turn.host)?.drained ?? turn.pending_reason === "drained";
     return turn.attempts === 0 && (isDrained || turn.pending_reason === "skipped") ? "skipped" : "waiting";
+}
+
+/**
+ * @param {FullRound} round
+ * @param {Job} job
+ */
+export function hostsByResult(round, job) {
+    const names = (/** @type {string} */ result) => round.hosts.filter((turn) => resultOf(turn, job) === result).map((turn) => turn.host).sort(NAMES.compare);
+    return /** @type {Record<Result, string[]>} */ (Object.fromEntries(Object.keys(RESULTS).map((result) => [result, names(result)])));
 }
 
 export class Rounds {

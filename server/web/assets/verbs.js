@@ -1,10 +1,12 @@
 // What the page offers for each verb of server/problems/advice.h: a dialog that does what the subcommand does, or a link to what it shows.
-import { askDrain, askForget, askUndrain, postRevoke, putDrain, remove, triggerOnce } from "./actions.js";
+import { askDrain, askForget, askUndrain, postRevoke, putDrain, remove } from "./actions.js";
 import { where } from "./api.js";
 import { moment } from "./clock.js";
 import { question, whoAndWhy } from "./dialog.js";
 import { el } from "./dom.js";
+import { triggerOnce } from "./rerun.js";
 import { jobUrl } from "./status.js";
+import { askResume } from "./unpausing.js";
 
 /** @typedef {{verb: string, job?: string, host?: string, options: {name: string, value: string | null}[], purpose?: string}} AdvisedAction */
 /** @typedef {{job: string, host: string, id: string, options: Record<string, string>}} Arguments `id` is JOB or JOB@HOST; a flag's value is "" */
@@ -18,7 +20,7 @@ import { jobUrl } from "./status.js";
  * @param {(string | false)[]} dialog.text
  * @param {string | false} [dialog.warning]
  * @param {boolean} [dialog.needsActor] otherwise the token's name will do, which saves typing on a phone
- * @param {(who: {actor: string, reason: string}) => Promise<unknown>} dialog.send
+ * @param {(who: {actor: string, reason: string}) => Promise<unknown>} dialog.send may return a sentence on why nothing was done
  * @returns {Button}
  */
 function confirmed({ label, verb, text, warning = false, needsActor = false, send }) {
@@ -27,13 +29,21 @@ function confirmed({ label, verb, text, warning = false, needsActor = false, sen
         content: [el("p", {}, text.filter(Boolean).join(" ")), isRisky && el("p", { class: "warning" }, warning), ...whoAndWhy(needsActor)],
         verb,
         isDanger: isRisky,
-        act: (/** @type {{actor: string, reason: string}} */ who) => send(who).then(done),
+        act: async (/** @type {{actor: string, reason: string}} */ who) => {
+            const result = await send(who);
+            done();
+            return result;
+        },
     });
     return { label, open, isRisky };
 }
 
 /** @param {string} id */
 const schedulePath = (id) => `/schedules/${encodeURIComponent(id)}`;
+
+/** @param {{value: {occurrence: string, not_needed?: string}}} response to a trigger */
+const whyNotNeeded = ({ value: { occurrence, not_needed: state } }) =>
+    state && `Nothing was triggered, because the firing ${occurrence} ${state === "succeeded" ? "has" : "is"} already ${state}.`;
 
 /** @param {Arguments} action */
 function trigger({ job, host, id, options }) {
@@ -55,17 +65,12 @@ function trigger({ job, host, id, options }) {
         warning: force && "The job runs although it is paused. First check why it was paused.",
         send: ({ actor, reason }) => send({
             actor: actor || null, reason: reason || null, rerun_of: options.firing, remaining, force: force || undefined, seen_token: seen,
-        }),
+        }).then(whyNotNeeded),
     });
 }
 
-/** @param {Arguments} action */
-const unfreeze = ({ id }) => confirmed({
-    label: id.endsWith("*") ? `Resume all of ${id}` : `Resume ${id}`,
-    verb: "Resume",
-    text: [id.endsWith("*") ? "Every job in that scope can start immediately." : "Ends the pause. The job can start immediately."],
-    send: (who) => remove(`/freezes/${encodeURIComponent(id)}`, who),
-});
+/** @type {(action: Arguments) => Button} */
+const unfreeze = ({ id }) => ({ label: id.endsWith("*") ? `Resume all of ${id}` : `Resume ${id}`, open: (done) => askResume(id, done) });
 
 /** @param {Arguments} action */
 const endHalt = ({ id }) => confirmed({

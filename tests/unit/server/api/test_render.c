@@ -172,7 +172,7 @@ static void groups_and_freezes_are_shown_and_listed(void **state)
     assert_answer(&answer, 200, "application/json", "{\"groups\":[" FULL_GROUP "," FULL_GROUP "],\"next\":\"db\"}");
     api_render_groups(NULL, 0, false, &answer);
     assert_answer(&answer, 200, "application/json", "{\"groups\":[],\"next\":null}");
-    api_render_freeze(freezes, &answer);
+    api_render_freeze(freezes, NULL, 0, &answer);
     assert_answer(&answer, 200, "application/json", FULL_FREEZE);
     api_render_freezes(freezes, 2, true, &answer);
     assert_answer(&answer, 200, "application/json",
