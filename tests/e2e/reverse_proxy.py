@@ -3,6 +3,7 @@
 import http.client
 import json
 import os
+import pathlib
 import shutil
 import socket
 import subprocess
@@ -13,6 +14,7 @@ from harness import Answer, check, unique, wait_for
 
 BARE = "location / { proxy_pass UPSTREAM; }"
 BUFFERING = "location / { proxy_pass UPSTREAM; proxy_ignore_headers X-Accel-Buffering; }"
+DOCUMENTED = "location / { proxy_pass UPSTREAM; proxy_http_version 1.1; proxy_set_header Host $http_host; }"
 NGINX_SUB_PATH = "location /baton/ { proxy_pass UPSTREAM/; }"
 HAPROXY_SUB_PATH = "http-request deny unless { path_reg ^/baton(/|$) }\n  http-request replace-path ^/baton/?(.*) /\\1"
 
@@ -68,17 +70,23 @@ class ReverseProxy:
 
 
 class Nginx(ReverseProxy):
-    """`server` is the body of the server block. Everything else is nginx's default, apart from the paths."""
+    """`server` is the body of the server block. Everything else is nginx's default, apart from the paths.
+    With `tls`, a certificate and its key, it serves HTTPS."""
 
-    def __init__(self, node, server=BARE):
+    def __init__(self, node, server=BARE, tls: tuple[bytes, bytes] | None = None):
         super().__init__()
+        listen = f"listen 127.0.0.1:{self.http_port}"
+        if tls is not None:
+            pem = pathlib.Path(self.home, "tls.pem")
+            pem.write_bytes(b"".join(tls))
+            listen += f" ssl; ssl_certificate {pem}; ssl_certificate_key {pem}"
         paths = " ".join(f"{kind}_temp_path {self.home}/{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
         self._start("nginx", ["-e", "stderr", "-c"], f"""
 daemon off; master_process off; pid {self.home}/pid; error_log stderr;
 events {{}}
 http {{
   access_log {self.home}/access; {paths}
-  server {{ listen 127.0.0.1:{self.http_port}; {server.replace("UPSTREAM", f"http://127.0.0.1:{node.http_port}")} }}
+  server {{ {listen}; {server.replace("UPSTREAM", f"http://127.0.0.1:{node.http_port}")} }}
 }}
 """)  # fmt: skip
 

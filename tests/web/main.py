@@ -14,6 +14,7 @@ import sys
 HERE = pathlib.Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "e2e"))
 
+import certificates  # noqa: E402
 import harness  # noqa: E402
 import marks  # noqa: E402
 import reverse_proxy  # noqa: E402
@@ -65,6 +66,11 @@ class Orders:
         }
         return {"at": begun["nodes"]["n1"], **{name: proxy.http_port for name, proxy in proxies.items()}}
 
+    def tls_proxy(self, cluster: int) -> int:
+        """The port of an nginx that serves the first node as https://baton.test, configured as the manual has it."""
+        certificate = certificates.Issuer("dashboard").issue("DNS:baton.test")
+        return reverse_proxy.Nginx(self.clusters[cluster].nodes[0], reverse_proxy.DOCUMENTED, certificate).http_port
+
     def fill_disk(self, cluster):
         self.clusters[cluster].fill()
 
@@ -83,6 +89,11 @@ class Orders:
     def remove_token(self, cluster: int, name: str) -> None:
         tokens = self.clusters[cluster].tokens
         del tokens.lines[name]
+        tokens.write()
+
+    def narrow_token(self, cluster: int, name: str, prefixes: str) -> None:
+        tokens = self.clusters[cluster].tokens
+        tokens.lines[name] = tokens.lines[name].replace(" * ", f" {prefixes} ")
         tokens.write()
 
     def start(self, cluster, name):

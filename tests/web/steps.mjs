@@ -47,6 +47,11 @@ export async function act(page, button, verb, within = page) {
     await dialog.waitFor({ state: "detached" });
 }
 
+export async function enter(page, token) {
+    await page.locator("dialog").getByLabel("Token", { exact: true }).fill(token);
+    await page.locator("dialog").getByRole("button", { name: "Sign in" }).click();
+}
+
 /** Checks the view on a light desktop and then on a dark phone, where it stays. `sample` selects the parts whose contrast is measured. */
 export async function lookEverywhere(page, name, sample) {
     for (const [size, width, colorScheme] of [["wide", 1280, "light"], ["phone", 390, "dark"]]) {

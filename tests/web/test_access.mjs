@@ -1,11 +1,6 @@
 // Tokens: asked for once, and kept only in the page's memory unless the reader has them remembered.
-import { lookEverywhere } from "./steps.mjs";
-import { check, equal, live, open, order, request, shoot } from "./world.mjs";
-
-async function enter(page, token) {
-    await page.locator("dialog").getByLabel("Token", { exact: true }).fill(token);
-    await page.locator("dialog").getByRole("button", { name: "Sign in" }).click();
-}
+import { enter, lookEverywhere } from "./steps.mjs";
+import { check, equal, live, open, order, request, shoot, until } from "./world.mjs";
 
 export async function a_token_is_asked_for_and_kept_nowhere() {
     const { nodes, reader, admin } = await order("guarded");
@@ -64,6 +59,44 @@ export async function a_rejected_token_takes_its_data_off_the_page() {
     await enter(page, team);
     await page.locator("#locks").getByText("web.job").waitFor();
     check(!await hasSecret(), "the narrower token sees nothing of the old data");
+}
+
+export async function a_token_that_loses_a_prefix_takes_its_data_off_the_page() {
+    const { cluster, nodes: { n1: at }, reader, admin } = await order("guarded");
+    for (const id of ["web.job", "db.secret"]) {
+        await request("POST", `${at}/locks/${id}`, { holder: `host-of-${id}`, ttl_ms: 600000 }, { Authorization: `Bearer ${admin}` });
+    }
+    const page = await open(`${at}/#locks`);
+    await enter(page, reader);
+    await page.locator(".activity").getByRole("link", { name: "db.secret" }).click();
+    const holder = page.locator("#job dl").getByText("host-of-db.secret");
+    await holder.waitFor();
+    await order("narrow_token", { cluster, name: "reader", prefixes: "web.*" });
+    await holder.waitFor({ state: "detached" });
+    await page.goBack();
+    await until(async () => String(await page.locator("#service .name").allInnerTexts()) === "web.job,web.job", "one lock and one event are left");
+}
+
+export async function signing_out_does_not_wait_for_a_node_that_hangs() {
+    const { cluster, nodes: { n1: at }, admin } = await order("guarded");
+    await request("POST", `${at}/locks/db.secret`, { holder: "h", ttl_ms: 600000 }, { Authorization: `Bearer ${admin}` });
+    const page = await open(at);
+    await enter(page, admin);
+    await page.locator("#jobs").getByText("db.secret").waitFor();
+    await order("signal", { cluster, name: "n1", which: "SIGSTOP" });
+    try {
+        const left = await page.evaluate(async () => { // in one step, because the debugger cannot reach a page that is being reloaded
+            const api = await import("/assets/api.js");
+            document.getElementById("sign-out").click();
+            window.stop();
+            return [api.hasToken(), document.documentElement.outerHTML.includes("db.secret"), document.querySelectorAll("button").length];
+        });
+        equal(left, [false, false, 0], "the token, the data and the buttons that are left");
+        await shoot(page, "signed-out");
+    } finally {
+        await order("signal", { cluster, name: "n1", which: "SIGCONT" });
+    }
+    equal(page.faults.filter((fault) => !fault.includes("status of 401")), [], "faults of the page, but for the missing token");
 }
 
 export async function a_remembered_token_opens_an_alerts_link_until_the_sign_out() {

@@ -1,6 +1,6 @@
 // Long texts, long lists, and the browser's Back button.
-import { go, rollingJob, row, run, trigger } from "./steps.mjs";
-import { close, equal, open, order, request, shoot, until } from "./world.mjs";
+import { go, lookEverywhere, rollingJob, row, run, trigger } from "./steps.mjs";
+import { check, close, equal, open, order, request, shoot, until } from "./world.mjs";
 
 const WIDTHS = [1280, 900, 390];
 
@@ -21,14 +21,43 @@ export async function long_host_names_are_shown_whole() {
     await run(at, `compact@${hosts[0]}`, hosts[0], await trigger(at, "compact"), { outcome: "succeeded" });
     await request("POST", `${at}/locks/dump`, { holder: hosts[1], ttl_ms: 600000 });
     const page = await open(at);
+    await page.route("**/cluster", async (route) => { // a node reports the name of its machine
+        const json = await (await route.fetch()).json();
+        await route.fulfill({ json: { ...json, nodes: [{ ...json.nodes[0], host: "x".repeat(63) }] } });
+    });
+    await page.reload();
     for (const [hash, part] of [["#jobs", "hosts"], ["#/jobs/compact", "turns"], ["#cluster", "locks"]]) {
         await page.goto(`${at}/${hash}`);
         await page.locator(`.${part} .holder`).first().waitFor();
         for (const width of WIDTHS) {
             await page.setViewportSize({ width, height: 800 });
             await shoot(page, `long-names-${part}-${width}`);
-            equal(await overflowing(page, ":is(html, .holder)"), [], `what is cut in ${hash}, ${width} pixels wide`);
+            equal(await overflowing(page, ":is(html, .holder, .nodes li)"), [], `what is cut in ${hash}, ${width} pixels wide`);
         }
+    }
+    await close(page);
+}
+
+export async function long_output_and_reasons_leave_room_on_a_phone() {
+    const { nodes: { n1: at } } = await order("single");
+    const why = { actor: "ops", reason: "The storage array is being replaced. ".repeat(27), ttl_ms: 600000 };
+    await run(at, "lines", "h", undefined, { outcome: "failed", message: `${"at frame\n".repeat(100)}the last line` });
+    await run(at, "words", "h", undefined, { outcome: "failed", message: "No space is left. ".repeat(56) });
+    await request("POST", `${at}/heartbeats`, { host: "h", agent: "main", version: "1.0.0", jobs: [] });
+    for (const path of ["/schedules/words/ack", "/hosts/h/drain", "/freezes/*"]) {
+        const { status, json } = await request("PUT", at + path, why);
+        check(status < 300, `${path}: ${json.detail}`);
+    }
+    const page = await open(at);
+    for (const [name, hash, last] of [
+        ["jobs", "#jobs", ".hosts .holder"], ["lines", "#/jobs/lines", ".output"], ["words", "#/jobs/words", ".output"], ["service", "#cluster", ".why"],
+    ]) {
+        await page.goto(`${at}/${hash}`);
+        await page.locator(`${last}:visible`).first().waitFor();
+        await lookEverywhere(page, `long-texts-${name}`);
+        const tall = await page.locator("main :is(li, tr, .callout, .output):visible").evaluateAll(
+            (elements) => elements.filter((one) => one.offsetHeight > innerHeight / 2.5).map((one) => one.outerHTML.slice(0, 80)));
+        equal(tall, [], `what takes more than 40% of the screen in ${hash}`);
     }
     await close(page);
 }

@@ -9,6 +9,13 @@ function seconds(text) {
     return text.split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
 }
 
+/** Checks that this line of the banner is in sight at the end of the page, on a small phone. */
+async function showsWhenScrolled(page, text) {
+    await page.setViewportSize({ width: 360, height: 300 });
+    await page.evaluate("scrollTo(0, document.body.scrollHeight)");
+    equal((await page.locator("#attention li", { hasText: text }).first().boundingBox()).y, 0, `the top of "${text}"`);
+}
+
 export async function a_lock_appears_counts_down_truly_and_goes() {
     const { at } = await shared();
     const schedule = unique("appears");
@@ -31,6 +38,10 @@ export async function a_lock_appears_counts_down_truly_and_goes() {
     await go(page, "Cluster");
     await request("POST", `${at}/locks/${schedule}/renew`, { token: lock.token, ttl_ms: 7200000 });
     await until(async () => seconds(await left.innerText()) > 7000, "a renewal is seen");
+    await row(page, schedule).getByRole("link").click();
+    await page.locator("#job dt:text-is('Lock expires') + dd", { hasText: "(in 2 h)" }).waitFor();
+    await shoot(page, "lock");
+    await page.goBack();
     await request("DELETE", `${at}/locks/${schedule}?token=${lock.token}&outcome=failed`);
     await row(page, schedule).waitFor({ state: "detached" });
     await go(page, "Jobs");
@@ -90,6 +101,7 @@ export async function a_node_that_hangs_never_looks_healthy() {
     try {
         await page.locator("#attention li.bad", { hasText: "is not responding" }).waitFor();
         await shoot(page, "hung");
+        await showsWhenScrolled(page, "is not responding");
         const timedOut = page.waitForEvent("requestfailed", (asked) => asked.url().includes("/status?state=no_host"));
         for (const hash of ["#cluster", "#/jobs/backup", "#jobs"]) {
             await page.goto(`${at}/${hash}`);
@@ -170,6 +182,7 @@ export async function without_a_leader_it_shows_what_was_known_last() {
     await page.locator("#locks", { hasText: "There is no leader: this is the node’s last known state." }).waitFor();
     await page.locator(".freezes li", { hasText: "db-*" }).waitFor();
     await shoot(page, "no-leader");
+    await showsWhenScrolled(page, "No leader is known");
     equal(page.faults.filter((fault) => !fault.includes("503")), [], "faults of the page, but for refusals");
 }
 

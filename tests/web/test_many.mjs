@@ -41,3 +41,26 @@ export async function thousands_of_jobs_stay_usable() {
     equal(await names.count(), 0, "rows");
     await close(page);
 }
+
+export async function a_last_page_that_empties_gives_way_to_the_one_before() {
+    const { nodes: { n1: at } } = await order("single");
+    const names = (count) => Array.from({ length: count }, (_, i) => `n${100 + i}`);
+    const locks = await Promise.all(names(51).map((id) => request("POST", `${at}/locks/${id}`, { holder: "h", ttl_ms: 600000 })));
+    await Promise.all(names(21).map((host) => request("POST", `${at}/heartbeats`, { host, agent: "main", jobs: [], stopping: true })));
+    const page = await open(at);
+    const shows = (selector, wanted) => until(async () => String(await page.locator(selector).allInnerTexts()) === String(wanted), `${selector}: ${wanted}`);
+    for (const [view, selector, size, removal] of [
+        ["hosts", "#hosts tbody th", 20, "/hosts/n120"], ["locks", "#locks .name", 50, `/locks/n150?token=${locks[50].json.token}`],
+    ]) {
+        await page.goto(`${at}/#${view}`);
+        await page.locator(`#${view}`).getByRole("button", { name: "Next page" }).click();
+        await shows(selector, [`n${100 + size}`]);
+        check((await fetch(at + removal, { method: "DELETE" })).ok, `DELETE ${removal}`);
+        await shows(selector, names(size));
+    }
+    await page.getByLabel("Search locks").fill("n10");
+    await shows("#locks .name", names(10));
+    await page.getByLabel("Search locks").fill("no such lock");
+    await page.getByText("No held lock’s name starts like that.").waitFor();
+    await close(page);
+}

@@ -1,4 +1,5 @@
 // The dashboard behind real nginx and haproxy. The browser resolves baton.test to 127.0.0.1.
+import { enter } from "./steps.mjs";
 import { check, close, equal, live, open, order, request } from "./world.mjs";
 
 async function freeze(page, scope) {
@@ -63,4 +64,17 @@ export async function the_dashboard_works_behind_proxies() {
     await namesWhatToSet(bare, at);
     await pollsWhenBuffered(buffering, at);
     await worksUnderSubPath(subPath);
+}
+
+export async function the_dashboard_works_over_tls_behind_nginx() {
+    const { cluster, admin } = await order("guarded");
+    const port = await order("tls_proxy", { cluster });
+    const page = await open(`https://baton.test:${port}/#locks`, { ignoreHTTPSErrors: true }); // the browser does not know the test's CA
+    await enter(page, admin);
+    await live(page);
+    await page.locator("#locks code", { hasText: `https://baton.test:${port}/locks/first` }).waitFor();
+    await freeze(page, "secure*");
+    await frozen(page, "secure*");
+    await page.locator(".activity li", { hasText: "secure* is paused" }).waitFor();
+    equal(page.faults.filter((fault) => !fault.includes("status of 401")), [], "faults of the page, but for the missing token");
 }

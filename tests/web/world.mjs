@@ -61,9 +61,9 @@ let browser = null;
  * A page in a profile of its own. `page.faults` are errors of the console and of scripts, and requests to anywhere else;
  * `page.asked` the paths that it asked for.
  */
-export async function open(url, { width = 1280, height = 900, scheme = "light", timezoneId } = {}) {
+export async function open(url, { width = 1280, height = 900, scheme = "light", ...options } = {}) {
     browser ??= await chromium.launch({ executablePath: "/usr/bin/chromium", args: FLAGS });
-    const context = await browser.newContext({ viewport: { width, height }, colorScheme: scheme, reducedMotion: "reduce", timezoneId });
+    const context = await browser.newContext({ viewport: { width, height }, colorScheme: scheme, reducedMotion: "reduce", ...options });
     const page = await context.newPage();
     page.faults = [];
     page.asked = [];

@@ -1,6 +1,6 @@
 // The last things that happened, newest first.
 import { moment } from "./clock.js";
-import { el, put, Rows } from "./dom.js";
+import { bounded, el, put, Rows } from "./dom.js";
 import { explained, isExcused, plannedText, problemText, tookText, UNREPORTED } from "./firings.js";
 import { holderName } from "./holders.js";
 import { reasonSuffix } from "./reasons.js";
@@ -82,7 +82,17 @@ export class Activity {
         }
         this.events.unshift({ kind, data, number: this.number++ });
         this.events.length = Math.min(this.events.length, KEPT);
-        if (this.isDrawn) { // however many come, they are drawn once a frame
+        this.drawSoon();
+    }
+
+    clear() {
+        this.events = [];
+        this.drawSoon();
+    }
+
+    /** However many events come, they are drawn once a frame. */
+    drawSoon() {
+        if (this.isDrawn) {
             this.isDrawn = false;
             requestAnimationFrame(() => this.draw());
         }
@@ -90,13 +100,13 @@ export class Activity {
 
     draw() {
         this.isDrawn = true;
-        this.note.hidden = true;
+        this.note.hidden = this.events.length > 0;
         this.rows.show(this.events.slice(0, SHOWN), (event) => event.number);
     }
 
     makeRow({ kind, data }) {
         const [mark, about, sentence] = TOLD[kind](data);
-        const element = el("li", { class: mark }, el("time", { datetime: data.at }, moment(data.at)), el("span", {},
+        const element = el("li", { class: mark }, el("time", { datetime: data.at }, moment(data.at)), bounded(
             el("strong", {}, data.schedule_id ? jobLink(about) : about), " ", ...sentence.filter(Boolean),
             data.token > 0 && el("span", { class: "quiet" }, ` (token\u00a0${data.token})`)));
         return { element, fill() {} };

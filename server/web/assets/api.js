@@ -1,6 +1,6 @@
 // Requests to the node that this page came from. The token is gone with the page, unless the reader has it remembered.
 import { noteDate } from "./clock.js";
-import { forgetToken, onForgotten, rememberedToken, rememberToken } from "./remembered.js";
+import { forgetToken, rememberedToken, rememberToken } from "./remembered.js";
 
 const TIMEOUT_MS = 12000;
 
@@ -59,13 +59,12 @@ export function useToken(token, remember) {
     secret = token.trim();
 }
 
-/** The reload drops the token, and all that was read with it. */
-export function signOut() {
-    forgetToken();
-    location.reload();
-}
+export const isInUse = (token) => token === secret;
 
-onForgotten((token) => token === secret && location.reload());
+/** A remembered token stays in the storage. */
+export function dropToken() {
+    secret = "";
+}
 
 /** `listener(problem)` hears that this node wants another token. */
 export function onToken(listener) {

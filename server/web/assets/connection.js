@@ -1,5 +1,7 @@
 // Whether the node is there, and lets this page in.
-import { ask, hasToken, noteRole, onToken, OWN_ORIGIN } from "./api.js";
+import { ask, dropToken, hasToken, isInUse, noteRole, onToken, OWN_ORIGIN } from "./api.js";
+import { el } from "./dom.js";
+import { forgetToken, onForgotten } from "./remembered.js";
 import { Stream } from "./stream.js";
 import { askToken } from "./token.js";
 
@@ -13,21 +15,23 @@ export const unreachable = () => `${location.host} is not responding: the data s
 
 export class Connection {
     /**
-     * `heard(kind, data)` for each event. `changed(why)`: why nothing is heard, or null when it is from now on.
+     * `began()` and `heard(kind, data)` are the stream's. `changed(why)`: why nothing is heard, or null when it is from now on.
      * `readOnly(why)`: the node will refuse this page's actions.
      */
-    constructor({ heard, changed, readOnly }) {
+    constructor({ began, heard, changed, readOnly }) {
         this.isIn = false; // the node answers, and wants no other token: it may be asked for things
         this.hasBeenIn = false;
         this.wantsToken = false;
         this.isResting = false;
+        this.isReloading = false;
         this.poller = null; // identifies the polling loop that runs while the stream is stalled
         this.changed = changed;
         this.readOnly = readOnly;
         this.stream = new Stream({
-            heard, changed: (isLive, problem) => this.note(isLive, problem), stalled: () => this.poll(),
+            began, heard, changed: (isLive, problem) => this.note(isLive, problem), stalled: () => this.poll(),
         });
-        onToken((problem) => this.shutOut(hasToken() ? problem.message : null));
+        onToken((problem) => this.isReloading || this.shutOut(hasToken() ? problem.message : null));
+        onForgotten((token) => isInUse(token) && this.reload());
         document.addEventListener("visibilitychange", () => this.rest());
         const before = history.state;
         if (before?.isShutOut) { // asks the node nothing, so that a refusal cannot reload the page again and again
@@ -40,16 +44,30 @@ export class Connection {
 
     /** Asks for a token. A page that has data is reloaded first, because the next token may not be allowed to see that data. */
     shutOut(why) {
-        this.poller = null;
-        this.isIn = false;
         this.wantsToken = true;
         if (this.hasBeenIn) {
             history.replaceState({ isShutOut: true, why }, "");
-            location.reload();
+            this.reload();
         } else {
             this.changed("An API token is required.");
             this.askToken(why);
         }
+    }
+
+    signOut() {
+        forgetToken();
+        this.reload();
+    }
+
+    /** The token and all that was read with it go first: if the node hangs, the browser keeps showing the old page. */
+    reload() {
+        this.isReloading = true;
+        this.isIn = false;
+        this.poller = null;
+        this.stream.stop();
+        dropToken();
+        document.body = el("body", {}, el("p", { class: "notice", role: "status" }, "You are signed out. To sign in, reload this page."));
+        location.reload();
     }
 
     /** One request finds out whether a token is wanted; only then come the others. */

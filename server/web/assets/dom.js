@@ -1,5 +1,7 @@
 // Elements are made here and nowhere else. What servers and jobs say becomes text, never markup.
 
+const LONG = 200; // characters, or about five lines on a phone
+
 /** el("p", {class: "x", title: "y", on: {click: f}}, "text", element, null) */
 export function el(tag, attributes = {}, ...children) {
     const element = document.createElement(tag);
@@ -51,6 +53,20 @@ export function table(columns, rows, caption = "") {
     return el("table", {}, caption !== "" && el("caption", {}, caption),
         el("thead", {}, el("tr", {}, ...columns.map((name) => el("th", { scope: "col" }, name)))), el("tbody", {}, ...rows));
 }
+
+/** For text with a reason or a message in it. If it is long, it scrolls in a box of a few lines. */
+export function bounded(...children) {
+    const element = el("span", {}, ...children);
+    if (element.textContent.length > LONG) {
+        Object.assign(element, { className: "long", tabIndex: 0 });
+    }
+    return element;
+}
+
+/** For names, which a phone must not correct. */
+export const searchField = (label, placeholder, input) => el("input", {
+    type: "search", "aria-label": label, placeholder, autocomplete: "off", autocapitalize: "off", spellcheck: "false", maxlength: 256, on: { input },
+});
 
 export function setText(element, text) {
     if (element.textContent !== text) {

@@ -1,7 +1,7 @@
 // Firings and runs, as text and as tables.
 import { duration, moment } from "./clock.js";
 import { adminOnly } from "./dialog.js";
-import { el, table } from "./dom.js";
+import { bounded, el, table } from "./dom.js";
 
 /**
  * @typedef {object} Firing
@@ -175,8 +175,9 @@ export function plannedText(firing) {
  */
 export function detailsCell(notes, message) {
     const lines = message?.trimEnd().split("\n") ?? [];
-    return el("td", { class: "details" }, [...notes, lines.length === 1 && message].filter(Boolean).flatMap((note) => ["; ", note]).slice(1),
-        lines.length > 1 && el("details", {}, el("summary", {}, lines.at(-1)), el("pre", { class: "output" }, message)));
+    const parts = [...notes, lines.length === 1 && message].filter(Boolean).flatMap((note) => ["; ", note]).slice(1);
+    return el("td", { class: "details" }, parts.length > 0 && bounded(parts),
+        lines.length > 1 && el("details", {}, el("summary", {}, lines.at(-1)), el("pre", { class: "output", tabindex: "0" }, message)));
 }
 
 export const OUTLIVED = "outlived its lock";

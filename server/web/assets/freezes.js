@@ -2,7 +2,7 @@
 import { read } from "./api.js";
 import { countdown } from "./clock.js";
 import { adminOnly } from "./dialog.js";
-import { el, put, Rows, setText } from "./dom.js";
+import { bounded, el, patch, put, Rows, setText } from "./dom.js";
 import { askResume } from "./unpausing.js";
 
 export class Freezes {
@@ -37,7 +37,7 @@ export class Freezes {
         const element = el("li", {}, el("span", { class: "scope" }, freeze.scope), left, end, why);
         const fill = (newer) => {
             freeze = newer;
-            setText(why, `${freeze.reason} (${freeze.actor})`);
+            patch(why, bounded(`${freeze.reason} (${freeze.actor})`));
         };
         return { element, fill, tick: (now) => setText(left, `${countdown(freeze.deadline - now)} left`) };
     }

@@ -1,6 +1,6 @@
 // The report as a grid: a row for each host and a column for each rolling job, both with the worst first. It draws one page of hosts.
 import { fromNow, moment, nodeNow } from "./clock.js";
-import { el, patch, put, setText, table } from "./dom.js";
+import { el, patch, put, searchField, setText, table } from "./dom.js";
 import { explained, UNREPORTED } from "./firings.js";
 import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
@@ -80,7 +80,7 @@ export class Grid {
             this.pager.reset();
             this.draw();
         };
-        this.search = el("input", { type: "search", "aria-label": "Search the report", placeholder: "Host or job", autocapitalize: "off", on: { input } });
+        this.search = searchField("Search the report", "Host or job", input);
         this.filter = el("select", { "aria-label": "Filter the report", on: { input } }, ...Object.keys(FILTERS).map((name) => el("option", {}, name)));
         this.count = el("p", { class: "quiet", role: "status" });
         this.cells = el("div", { class: "grid", tabindex: "0", role: "region", "aria-label": "Report" });

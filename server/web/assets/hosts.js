@@ -2,7 +2,7 @@
 import { askDrain, askForget, askUndrain } from "./actions.js";
 import { moment } from "./clock.js";
 import { adminOnly } from "./dialog.js";
-import { el, patch, put, Rows, setText, table } from "./dom.js";
+import { bounded, el, patch, put, Rows, setText, table } from "./dom.js";
 import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
 import { jobLink, readLocal, stateChip } from "./status.js";
@@ -37,7 +37,7 @@ function notes({ state, since, drain, agents, cannot_start: unstartable, phase, 
     return [
         phase && el("p", {}, `${phase === "rebooting" ? "Rebooting" : "Verifying"} since ${moment(phaseSince)}`),
         state !== "up" && !phase && since && el("p", {}, `${state === "down" ? "Down" : "Stopped"} since ${moment(since)}`),
-        drained && el("p", {}, drained.filter(Boolean).join("")),
+        drained && el("p", {}, bounded(drained.filter(Boolean).join(""))),
         ...agents.filter((agent) => agent.state === "down" && state !== "down" && !phase).map(({ name }) => el("p", { class: "bad" }, `Agent ${name} is down`)),
         ...unstartable.map(({ id, message }) => el("p", { class: "bad" }, "Cannot start ", jobLink(id), `: ${message}`)),
     ];
@@ -68,6 +68,9 @@ export class Hosts {
         const page = await readLocal("/hosts", { state, after, limit: PAGE });
         const down = await this.list({ state: "agent_down", after: "" });
         const rest = await this.list({ state, after }, page);
+        if (after !== this.pager.after || this.pager.backsOutOfEmpty(rest.hosts)) {
+            return; // the next load is already wanted
+        }
         const hosts = state === "" && after === "" ? [...down.hosts, ...rest.hosts] : rest.hosts;
         this.rows.show([...new Map(hosts.map((host) => [host.name, host])).values()], (/** @type {Host} */ host) => host.name);
         this.pager.found(rest.next);

@@ -5,7 +5,7 @@ import { read } from "./api.js";
 import { Axis } from "./axis.js";
 import { duration, endOf, fromNow, moment, zonedMoment } from "./clock.js";
 import { adminOnly } from "./dialog.js";
-import { el, patch, put } from "./dom.js";
+import { bounded, el, patch, put } from "./dom.js";
 import { errorOf, explained, problemText, runResult, UNREPORTED } from "./firings.js";
 import { historyParts, listActions } from "./history.js";
 import { holderName } from "./holders.js";
@@ -21,7 +21,7 @@ import { askResume, cancelButton } from "./unpausing.js";
 
 /** @typedef {import("./status.js").Job} Job */
 /** @typedef {{holder: string, token: number, acquired_at: string, revoking: boolean, release?: boolean, metadata: object | null, remaining_ms: number | null,
- *     phase?: string, phase_since?: string}} Lock */
+ *     expires_at: string | null, phase?: string, phase_since?: string}} Lock */
 /** @typedef {Awaited<ReturnType<typeof readJob>>} Known */
 
 /** @param {string} id */
@@ -98,13 +98,13 @@ function haltText({ id, halt, cause }) {
  */
 function plannedPauses({ id, planned_pauses: pauses }, changed) {
     return pauses && part("Planned pauses", ...pauses.map((pause) => el("p", { class: "plan" },
-        `From ${zonedMoment(pause.starts_at)} until ${zonedMoment(pause.expires_at)}`, pause.scope !== id && `, for ${pause.scope}`, `, by ${pause.actor}`,
-        reasonSuffix(pause.reason), " ", cancelButton(pause, changed))));
+        bounded(`From ${zonedMoment(pause.starts_at)} until ${zonedMoment(pause.expires_at)}`, pause.scope !== id && `, for ${pause.scope}`,
+            `, by ${pause.actor}`, reasonSuffix(pause.reason)), " ", cancelButton(pause, changed))));
 }
 
 /** @param {Job} job */
 function acknowledgement({ acknowledgement: ack }) {
-    return ack && el("p", { class: "summary" }, `Acknowledged by ${ack.actor}: “${ack.reason}”.`,
+    return ack && el("p", { class: "summary" }, bounded(`Acknowledged by ${ack.actor}: “${ack.reason}”.`),
         el("span", { class: "quiet" }, `Until ${ack.until_success ? "the next success, or " : ""}${moment(ack.expires_at)}.`));
 }
 
@@ -133,7 +133,7 @@ function lastError(job) {
     const text = problemText(isRolling(job) && problem.holder ? { ...problem, host: problem.holder } : problem);
     return part("Last error",
         el("p", {}, `${moment(problem.at)}: ${text}.`, isOver && el("span", { class: "good" }, " The job has succeeded since.")),
-        problem.message && el("pre", { class: "output" }, problem.message),
+        problem.message && el("pre", { class: "output", tabindex: "0" }, problem.message),
         !errorOf(problem) && problem.state === "failed" && problem.holder && el("p", { class: "quiet" },
             `Any output is on ${problem.holder}.`, !job.agentless && [" Read the agent's log there or, if the job has keep_output, run ", el("code", {}, `baton logs ${job.id}`), "."]));
 }
@@ -310,6 +310,7 @@ export class JobPage {
                 lock.release === false && el("span", { class: "chip" }, "held until it expires"),
                 lock.revoking && el("span", { class: "chip warn" }, "revoked, not yet free"), " ",
                 this.button("Revoke…", revoke, { value: lock.token, "aria-label": `Revoke the lock of ${lock.holder}` })),
+            ...fact("Lock expires", lock.expires_at ? `${moment(lock.expires_at)} (${fromNow(lock.expires_at)})` : "never"),
             ...fact("Metadata", lock.metadata && el("code", {}, JSON.stringify(lock.metadata))),
         ];
     }

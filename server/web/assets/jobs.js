@@ -1,12 +1,12 @@
 // The list of jobs: totals, search, and one page of rows with problems first. Only that page is fetched and rendered.
 import { Axis } from "./axis.js";
 import { fromNow, moment } from "./clock.js";
-import { el, patch, put, Rows, setText } from "./dom.js";
+import { el, patch, put, Rows, searchField, setText } from "./dom.js";
 import { errorOf, UNREPORTED } from "./firings.js";
 import { isPausedAt, lane } from "./lane.js";
 import { Pager } from "./pager.js";
 import { progress } from "./rounds.js";
-import { causeText, isRolling, JOB_STATES, jobLink, listJobs, stateChip } from "./status.js";
+import { canBeInId, causeText, isRolling, JOB_STATES, jobLink, listJobs, stateChip } from "./status.js";
 import { timetableText } from "./timetables.js";
 import { Totals } from "./totals.js";
 
@@ -50,7 +50,6 @@ export class Jobs {
      * @param {{wanted: () => void}} actions `wanted` has the list loaded again
      */
     constructor(place, { wanted }) {
-        this.wanted = wanted;
         this.pager = new Pager(wanted);
         const restart = () => {
             this.pager.reset();
@@ -59,10 +58,7 @@ export class Jobs {
         /** @type {Job[]} */
         this.jobs = [];
         this.totals = new Totals("job", JOB_STATES, restart);
-        this.search = el("input", {
-            type: "search", "aria-label": "Search jobs", placeholder: "Search", autocomplete: "off", autocapitalize: "off",
-            spellcheck: "false", maxlength: 256, on: { input: restart },
-        });
+        this.search = searchField("Search jobs", "Search", restart);
         this.axis = new Axis(() => this.draw());
         this.span = this.axis.move();
         this.note = el("p", { class: "quiet", role: "status" });
@@ -79,14 +75,11 @@ export class Jobs {
 
     async load() {
         const { query } = this;
-        const isPossible = /^[A-Za-z0-9._:@~-]*$/.test(query.search); // the alphabet of ids
-        const page = isPossible ? await listJobs(query) : null;
+        const page = canBeInId(query.search) ? await listJobs(query) : null;
         if (JSON.stringify(query) !== JSON.stringify(this.query)) {
             return; // the next load is already wanted
         }
-        if (page?.jobs.length === 0 && this.pager.after !== "") { // the jobs of this page are gone
-            this.pager.reset();
-            this.wanted();
+        if (page && this.pager.backsOutOfEmpty(page.jobs)) {
             return;
         }
         this.jobs = page?.jobs ?? [];

@@ -3,19 +3,23 @@ import { askRevoke } from "./actions.js";
 import { hasToken, read, ROOT } from "./api.js";
 import { countdown, endOf, moment } from "./clock.js";
 import { adminOnly } from "./dialog.js";
-import { el, put, Rows, setText } from "./dom.js";
+import { el, put, Rows, searchField, setText } from "./dom.js";
 import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
-import { jobLink } from "./status.js";
+import { canBeInId, jobLink } from "./status.js";
 
 const PAGE = 50;
 const SOON = 0.2; // of its length: a job that lives renews before
 
 export class Locks {
-    /** `changed()` is called after something was done here. */
-    constructor(place, { changed }) {
+    /** `wanted()` has the list loaded again at once. `changed()` is called after something was done here. */
+    constructor(place, { wanted, changed }) {
         Object.assign(this, { changed, locks: [], isOld: false });
-        this.pager = new Pager(() => changed(), "Pages of locks");
+        this.pager = new Pager(wanted, "Pages of locks");
+        this.search = searchField("Search locks", "Name starts with", () => {
+            this.pager.reset();
+            wanted();
+        });
         this.note = el("p", { class: "quiet", role: "status" });
         this.body = el("div", { role: "rowgroup" });
         this.table = el("div", { class: "table locks", role: "table", "aria-labelledby": "locks-title", hidden: true },
@@ -24,18 +28,26 @@ export class Locks {
                     el("span", { role: "columnheader" }, name === "" ? el("span", { class: "hidden" }, "Action") : name)))),
             this.body);
         this.rows = new Rows(this.body, (lock) => this.makeRow(lock));
-        put(place, this.note, this.table, this.pager.element);
+        put(place, el("div", { class: "controls" }, this.search), this.note, this.table, this.pager.element);
         setInterval(() => this.tick(), 250);
     }
 
+    get query() {
+        return { prefix: this.search.value.trim(), after: this.pager.after, limit: PAGE };
+    }
+
     async load() {
-        const { value, began, isOld } = await read("/locks", { limit: PAGE, after: this.pager.after });
+        const { query } = this;
+        const { value, began, isOld } = canBeInId(query.prefix) ? await read("/locks", query) : { value: { locks: [], next: null } };
+        if (JSON.stringify(query) !== JSON.stringify(this.query) || this.pager.backsOutOfEmpty(value.locks)) {
+            return; // the next load is already wanted
+        }
         this.locks = value.locks.map((lock) => ({ ...lock, deadline: endOf(lock, began) }));
         this.pager.found(value.next);
         this.rows.show(this.locks, (lock) => lock.token);
         this.table.hidden = this.locks.length === 0;
         if (this.locks.length === 0) {
-            put(this.note, ...this.nothing());
+            put(this.note, query.prefix === "" ? this.nothing() : "No held lock’s name starts like that.");
         } else {
             put(this.note, isOld && "There is no leader: this is the node’s last known state.");
         }

@@ -1,6 +1,6 @@
 // Puts the page together: which view the URL selects, which view asks again when, and what an event means to each.
 import { Activity } from "./activity.js";
-import { hasToken, signOut, silence } from "./api.js";
+import { hasToken, silence } from "./api.js";
 import { Attention } from "./attention.js";
 import { Cluster, linked } from "./cluster.js";
 import { Connection, unreachable } from "./connection.js";
@@ -20,7 +20,8 @@ import { readProblems } from "./problems.js";
 const OF_THE_BANNER = ["problems", "cluster", "freezes"]; // these views load on every page
 const PATIENCE_MS = 4000; // for the node's health, which costs it next to nothing
 
-const place = (id) => document.getElementById(id);
+const { body } = document; // a sign-out takes it out of the document, while views may still be loading
+const place = (id) => body.querySelector(`#${CSS.escape(id)}`);
 const problems = new Map(); // what is asked for to why it didn't come
 const awaited = new Set(OF_THE_BANNER); // the banner is not green before these views have loaded
 let streamProblem; // why no event is heard; null while they are, and undefined at first
@@ -58,9 +59,10 @@ function showCurrency() {
     const refusal = failures.find((problem) => problem.status !== 0);
     place("link").className = isLive ? "link good" : "link bad";
     setText(place("link"), isLive ? "Live" : isCutOff ? "Not live" : connection.isPolling ? "Polling" : "");
-    document.body.classList.toggle("gone", isCutOff || refusal !== undefined);
+    body.classList.toggle("gone", isCutOff || refusal !== undefined);
     attention.know({
-        link: isSilent && connection.isIn ? unreachable() : streamProblem ?? null, problem: refusal?.message ?? null, isKnown: awaited.size === 0,
+        link: isSilent && connection.isIn ? unreachable() : streamProblem ?? null, isCutOff,
+        problem: refusal?.message ?? null, isKnown: awaited.size === 0,
     });
 }
 
@@ -73,7 +75,7 @@ function doubt() {
 const isOverview = () => !place("overview").hidden;
 const refreshers = { // a job or a lock also changes with time, of which no event tells
     jobs: keep("jobs", () => jobs.load(), { every: 5000, least: 1000 }, isOverview),
-    job: keep("job", () => jobPage.load(), { every: 5000, least: 1000 }, () => jobPage.id !== null),
+    job: keep("job", loadJob, { every: 5000, least: 1000 }, () => jobPage.id !== null),
     problems: keep("problems", async () => attention.know({ status: await readProblems() }), { every: 5000, least: 1000 }),
     grid: keep("grid", () => grid.load(), { every: 10000, least: 2000 }, isOverview),
     hosts: keep("hosts", () => hosts.load(), { every: 10000, least: 2000 }, isOverview),
@@ -90,7 +92,7 @@ const jobPage = new JobPage(place("job"), { changed: all });
 const grid = new Grid(place("report"));
 const hosts = new Hosts(place("hosts"), { wanted: () => refreshers.hosts.now() });
 const cluster = new Cluster(place("cluster"));
-const locks = new Locks(place("locks"), { changed: () => refreshers.locks.soon() });
+const locks = new Locks(place("locks"), { wanted: () => refreshers.locks.now(), changed: () => refreshers.locks.soon() });
 const freezes = new Freezes(place("freezes"), { changed: all });
 const planned = new PlannedPauses(place("planned"), { changed: all });
 const activity = new Activity(place("activity"));
@@ -142,6 +144,17 @@ function route() {
     all();
 }
 
+async function loadJob() {
+    try {
+        await jobPage.load();
+    } catch (problem) {
+        if (problem.code === "forbidden") { // the token may have lost the job's prefix
+            jobPage.open(jobPage.id);
+        }
+        throw problem;
+    }
+}
+
 async function loadCluster() {
     const overdue = setTimeout(() => { // a node that hangs keeps its connections open
         problems.set("cluster", silence());
@@ -167,6 +180,12 @@ const CHANGES = {
     member: ["cluster", "problems"], leader: ["cluster", "problems"],
     reset: Object.keys(refreshers), // something was missed
 };
+
+/** Events may have been missed, and the token's prefixes may have changed. */
+function began() {
+    activity.clear();
+    grid.report.invalidate(null);
+}
 
 function heard(kind, data) {
     activity.add(kind, data);
@@ -194,9 +213,9 @@ function linkChanged(why) {
     }
 }
 
-const connection = new Connection({ heard, changed: linkChanged, readOnly: (readOnly) => attention.know({ readOnly }) });
+const connection = new Connection({ began, heard, changed: linkChanged, readOnly: (readOnly) => attention.know({ readOnly }) });
 place("token").addEventListener("click", () => connection.askToken());
-place("sign-out").addEventListener("click", signOut);
+place("sign-out").addEventListener("click", () => connection.signOut());
 place("freeze").addEventListener("click", () => askFreeze(all));
 place("skip").addEventListener("click", (event) => {
     event.preventDefault(); // its fragment would leave a job's page

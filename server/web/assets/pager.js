@@ -16,13 +16,26 @@ export class Pager {
         if (isForth) {
             this.passed.push(this.after);
         }
-        this.after = after;
-        this.next = null; // until this page is there
-        this.changed();
+        this.turnTo(after);
         const section = this.element.closest("section");
         if (section.getBoundingClientRect().top < 0) {
             section.scrollIntoView();
         }
+    }
+
+    turnTo(after) {
+        this.after = after;
+        this.next = null; // until this page is there
+        this.changed();
+    }
+
+    /** If the items of a later page are gone, asks for the page before it and returns true. */
+    backsOutOfEmpty(items) {
+        const isGone = items.length === 0 && this.passed.length > 0;
+        if (isGone) {
+            this.turnTo(this.passed.pop());
+        }
+        return isGone;
     }
 
     reset() {

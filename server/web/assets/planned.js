@@ -1,5 +1,5 @@
 // The pauses that are planned and have not begun, earliest first.
-import { el, patch, put, Rows } from "./dom.js";
+import { bounded, el, patch, put, Rows } from "./dom.js";
 import { describePlan, readPauses } from "./pausing.js";
 import { cancelButton } from "./unpausing.js";
 
@@ -15,7 +15,7 @@ function makeRow(changed) {
         element,
         /** @param {PlannedPause} pause */
         fill: (pause) => patch(element,
-            el("span", { class: "scope" }, pause.scope), cancelButton(pause, changed), el("span", { class: "why" }, describePlan(pause))),
+            el("span", { class: "scope" }, pause.scope), cancelButton(pause, changed), el("span", { class: "why" }, bounded(describePlan(pause)))),
     };
 }
 

@@ -1,7 +1,7 @@
 // GET /status, the one source of a job's state. Nothing here or elsewhere in the page decides what is a problem.
 import { ask, where } from "./api.js";
 import { zonedMoment } from "./clock.js";
-import { el } from "./dom.js";
+import { bounded, el } from "./dom.js";
 import { reasonSuffix } from "./reasons.js";
 
 /** @typedef {import("./firings.js").Firing} Firing */
@@ -76,11 +76,14 @@ export const stateChip = (state, classes = JOB_STATES) =>
 export function causeText({ id, state, cause, freeze }) {
     const pause = freeze && ["Paused", freeze.scope !== id && ` with ${freeze.scope.endsWith("*") ? "all of " : ""}${freeze.scope}`, ` by ${freeze.actor}`,
         freeze.expires_at && ` until ${zonedMoment(freeze.expires_at)}`, reasonSuffix(freeze.reason)].filter(Boolean).join("");
-    return el("span", { class: JOB_STATES[state] === "bad" ? "bad" : "warn" }, pause || cause?.text);
+    return el("span", { class: JOB_STATES[state] === "bad" ? "bad" : "warn" }, bounded(pause || cause?.text));
 }
 
 /** @param {Job | null | undefined} job */
 export const isRolling = (job) => job?.constraints?.hosts === "each";
+
+/** @param {string} text the node rejects a search for other characters */
+export const canBeInId = (text) => /^[A-Za-z0-9._:@~-]*$/.test(text);
 
 /** @param {string} id */
 export const jobUrl = (id) => `#/jobs/${encodeURIComponent(id)}`;

@@ -1,5 +1,5 @@
-// GET /events, read with fetch: an EventSource can't send a token. It comes back by itself, later and later, and goes on
-// behind the last event that it has seen.
+// GET /events, read with fetch: an EventSource can't send a token. It comes back by itself, later and later. Each connection starts
+// with the recent events instead of resuming, because the token may no longer be allowed to see those that the page has.
 import { headers, refusal, ROOT, where } from "./api.js";
 
 const RECENT = 2000; // events of the past, so that a page that was just opened knows what happened
@@ -41,12 +41,12 @@ class Parser {
 }
 
 /**
- * `heard(kind, data)` for each event, `changed(isLive, problem)` when the connection is there or gone, `stalled()`
- * when an open connection does not deliver in time.
+ * `began()` before the events of each connection, `heard(kind, data)` for each event, `changed(isLive, problem)` when the
+ * connection is there or gone, `stalled()` when an open connection does not deliver in time.
  */
 export class Stream {
-    constructor({ heard, changed, stalled }) {
-        Object.assign(this, { heard, changed, stalled, isLive: false, last: null, attempt: 0, cut: null, timer: null });
+    constructor({ began, heard, changed, stalled }) {
+        Object.assign(this, { began, heard, changed, stalled, isLive: false, attempt: 0, cut: null, timer: null });
     }
 
     /** At once, also when it runs or waits: the token is another one. */
@@ -56,7 +56,7 @@ export class Stream {
         this.run();
     }
 
-    /** Nothing more is heard or told until it is started again; then it goes on where it was. */
+    /** Nothing more is heard or told until it is started again. */
     stop() {
         this.cut?.abort();
         this.cut = null;
@@ -98,15 +98,13 @@ export class Stream {
         let watch = setTimeout(() => cut.abort(SILENT), SILENCE_MS);
         let overdue = setTimeout(stall, FIRST_DELIVERY_MS);
         try {
-            const response = await fetch(ROOT + where("/events", { recent: RECENT }), {
-                headers: headers(this.last === null ? {} : { "Last-Event-ID": this.last }),
-                signal: cut.signal,
-            });
+            const response = await fetch(ROOT + where("/events", { recent: RECENT }), { headers: headers(), signal: cut.signal });
             if (!response.ok) {
                 throw await refusal(response);
             }
             this.attempt = 0;
-            const parser = new Parser((event) => this.take(event));
+            this.began();
+            const parser = new Parser(({ event, data }) => this.heard(event, JSON.parse(data)));
             const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
             for (let part = await reader.read(); !part.done; part = await reader.read()) {
                 clearTimeout(watch);
@@ -129,15 +127,5 @@ export class Stream {
             this.isLive = true;
             this.changed(true, null);
         }
-    }
-
-    take(event) {
-        const data = JSON.parse(event.data);
-        if (event.event === "reset") {
-            this.last = `${data.generation}-${data.index}-0`;
-        } else if (event.id !== undefined) {
-            this.last = event.id;
-        }
-        this.heard(event.event, data);
     }
 }
