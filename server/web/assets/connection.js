@@ -89,7 +89,7 @@ export class Connection {
     /** Behind a proxy that replaces Host, reads may pass while actions are refused. Says so before one is tried. */
     async checkOrigin() {
         try {
-            await ask("GET", "/health/live", null, OWN_ORIGIN);
+            await ask("GET", "/cluster", null, OWN_ORIGIN); // on /health, the node may not recognize a browser
         } catch (problem) {
             if (problem.code === "forbidden") {
                 this.readOnly(`Admin actions are rejected from ${location.hostname}. ${problem.message}`);
