@@ -50,12 +50,25 @@ static bool member_has_had_turns(const struct job *job, int host, int64_t at_ms)
     return has_had_turn;
 }
 
-/* Whether the service may never learn what the stage command printed at `at_ms`, because the host was not taking part
- * in a round: it ran its own trigger, had finished, or was paused or drained. Excuse: stage-change. */
+/* An agent that restarts during its host's turn runs the stage command again. */
+static bool member_is_running(const struct job *job, int host, int64_t at_ms)
+{
+    for (size_t i = 0; i < job->grant_count; i++) {
+        const struct run *run = job->grants[i]->run;
+        if (job->grants[i]->host == host && run->started_ms < at_ms && at_ms < run->unlocked_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the service may never learn what the stage command printed at `at_ms`, because the host was not waiting
+ * in a round: it ran its own trigger, had started or finished, or was paused or drained. Excuse: stage-change. */
 static bool output_may_go_unreported(const struct history *history, int index, int host, int64_t at_ms)
 {
     const struct job *job = &history->jobs[index];
-    return member_may_be_triggered(job, host, at_ms) || member_has_had_turns(job, host, at_ms) ||
+    return member_may_be_triggered(job, host, at_ms) || member_is_running(job, host, at_ms) ||
+           member_has_had_turns(job, host, at_ms) ||
            spans_touch(job->members[host].paused.possibly, at_ms, at_ms + NOTICE_MS) ||
            spans_touch(history->hosts[host].drained.possibly, at_ms, at_ms + NOTICE_MS);
 }
