@@ -5,6 +5,7 @@ baton_room(core
         commands/acquire.c
         commands/acquire_checks.c
         commands/acquire_constraints.c
+        commands/acquire_firing.c
         commands/acquire_preview.c
         commands/acquire_turn.c
         commands/acquire_window.c

@@ -77,13 +77,30 @@ struct acquisition {
     struct occurrence_history history; /* points into the draft */
 };
 
+/* Sets the refusal and returns true, so that a check can end with `return refuse(...)`. */
+static inline bool refuse(struct acquisition *acquisition, enum outcome_code code)
+{
+    acquisition->code = code;
+    return true;
+}
+
+/* Sets the refusal if `is_refused`, and returns `is_refused`. */
+static inline bool refuse_if(bool is_refused, struct acquisition *acquisition, enum outcome_code code)
+{
+    if (is_refused) {
+        acquisition->code = code;
+    }
+    return is_refused;
+}
+
+/* ---- acquire_checks.c ---- */
+
 /* Whether all fields that the table stores are within their limits and fit together. */
 bool acquire_is_well_formed(const struct acquire_command *command);
 
 /* Runs the checks and sets `code`. It unpacks the schedule into the table's draft, and changes no stored state. */
 void acquire_decide(struct acquisition *acquisition, bool no_growth);
-/* The check of acquire_decide that sets `key`. Returns true if the request can't have that occurrence. */
-bool acquire_refuses_firing(struct acquisition *acquisition);
+bool acquire_refuses_slot(struct acquisition *acquisition);
 /* Returns how many grants the schedule may have, for this request. That is the policy's `slots`, or LIMIT_SLOTS if the
  * default policy applies and this request and every live grant have `may_overlap`. */
 uint32_t acquire_count_own_slots(const struct acquisition *acquisition);
@@ -109,8 +126,23 @@ struct traces {
 };
 struct traces acquire_leave_traces(const struct acquisition *acquisition);
 
+/* ---- acquire_firing.c: checks, which return true if they refuse ---- */
+
+/* Sets `trigger` if the occurrence names one. */
+void acquire_find_trigger(struct acquisition *acquisition, struct slice occurrence);
+/* Sets `key`. Returns true if the request can't have that occurrence. */
+bool acquire_refuses_firing(struct acquisition *acquisition);
+bool acquire_refuses_rerun(struct acquisition *acquisition);
+bool acquire_refuses_freeze(struct acquisition *acquisition);
+bool acquire_refuses_overlap(struct acquisition *acquisition);
+bool acquire_refuses_planned_expiry(struct acquisition *acquisition);
+uint64_t acquire_retry_delay_end_ms(const struct acquisition *acquisition); /* 0: no attempt has to wait */
+
 /* ---- acquire_constraints.c: checks, which return true if they refuse ---- */
 
+struct constraints acquire_own_constraints(struct acquisition *acquisition);
+bool acquire_refuses_drain(struct acquisition *acquisition);
+bool acquire_refuses_other_host(struct acquisition *acquisition);
 /* Refuses with `code` if `applies`, and names the request's own job and holder as the blocker. */
 bool acquire_refuses_request(struct acquisition *acquisition, bool applies, enum outcome_code code);
 bool acquire_refuses_halt(struct acquisition *acquisition);

@@ -1,9 +1,13 @@
-/* The checks of an acquire that look beyond its own schedule: halts, parents, and the slots of its job and group.
- * acquire_decide has their order. */
+/* The checks of an acquire that look beyond its own schedule: halts, drains, parents, and the slots of its job and
+ * group. acquire_decide has their order. */
 #include "core/commands/acquire.h"
 #include "core/ledger/blocker_message.h"
+#include "core/ledger/declare.h"
 #include "core/ledger/parents.h"
+#include "core/ledger/participants.h"
 #include "core/model/ledger.h"
+#include "core/store/draft.h"
+#include "core/store/fleet.h"
 #include "core/store/group.h"
 #include "core/store/index.h"
 #include "core/store/job.h"
@@ -33,6 +37,59 @@ bool acquire_refuses_halt(struct acquisition *acquisition)
     const struct job_halt halt = job_find_halt(acquisition->table, schedule_job(&acquisition->draft->image),
                                                &acquisition->in_force, acquisition->command->holder);
     return halt.code != OUTCOME_DONE && refuse_blocked(acquisition, halt.code, halt.entry->job, halt.host);
+}
+
+/* ---- the host ---- */
+
+bool acquire_refuses_drain(struct acquisition *acquisition)
+{
+    if (schedule_is_notifier(acquisition->table, &acquisition->draft->image)) {
+        return false;
+    }
+    acquisition->drain = drains_find(acquisition->table, acquisition->command->holder);
+    return refuse_if(acquisition->drain != NULL, acquisition, OUTCOME_DRAINED);
+}
+
+/* Only a participant's own host may acquire JOB@HOST, because the run of another holder would count as that host's. */
+bool acquire_refuses_other_host(struct acquisition *acquisition)
+{
+    const struct schedule_image *image = &acquisition->draft->image;
+    const struct slice host = participant_host(image->id, image->rolling.constraints.job);
+    if (!slice_is_present(host) || slice_equal(host, acquisition->command->holder)) {
+        return false;
+    }
+    acquisition->field = "holder";
+    return refuse(acquisition, OUTCOME_INVALID_FIELD);
+}
+
+/* Returns the schedule's own constraints for this acquire. Normally those are the stored ones, which a preview first
+ * updates in the draft. If the request's constraints aren't stored (statement_is_private), they apply to this acquire
+ * only, and the stored ones supply a missing `group` or `after`. A stored stage always wins, because the other
+ * participants rely on it. */
+struct constraints acquire_own_constraints(struct acquisition *acquisition)
+{
+    struct constraints *stored = &acquisition->draft->image.rolling.constraints;
+    if (!acquisition->command->has_constraints) {
+        return *stored;
+    }
+    const struct put_timetable_command put = acquire_as_put(acquisition->command);
+    if (acquisition->is_preview) {
+        const struct statement statement = statement_judge(acquisition->table, &put, STATED_BY_ACQUIRE);
+        *stored = statement.constraints;
+        acquisition->restates = !statement.has_no_effect;
+    }
+    struct constraints own = put.constraints;
+    if (acquisition->restates || constraints_are_empty(&own) ||
+        !statement_is_private(acquisition->table, &put, STATED_BY_ACQUIRE)) {
+        return *stored;
+    }
+    own.group = slice_is_present(own.group) ? own.group : stored->group;
+    own.after = slice_is_present(own.after) ? own.after : stored->after;
+    if (stored->staging != STAGING_NONE) {
+        own.staging = stored->staging;
+        own.stage = stored->stage;
+    }
+    return own;
 }
 
 /* ---- parents ---- */

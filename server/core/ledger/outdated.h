@@ -4,7 +4,7 @@
  * Scripts declare their timetable with every acquire, so the newest declaration need not be the newest change. A host
  * that only repeats other times than those in force is *outdated*, provided that the timetable in force is *served*,
  * which means that some host can be expected to run its firings. An outdated host does not replace the timetable
- * (declare.c), and is refused the firings that only its own timetable has (commands/acquire_checks.c).
+ * (declare.c), and is refused the firings that only its own timetable has (commands/acquire_firing.c).
  *
  * A timetable that is not served has no such protection, or one trial from a laptop would stop the job for good.
  *
