@@ -150,6 +150,19 @@ def test_schedule_rm_keeps_the_settings_that_a_host_has_declared():
     equal([stored[key] for key in ("enforced", "window_ms", "max_attempts", "conflicts")], [False, 3600000, 2, []], "after rm")
 
 
+def test_schedule_rm_keeps_the_settings_if_a_host_disagrees_with_the_admin():
+    leader, _ = leader_and_follower()
+    client, job = Client(leader), unique("disputed")
+    own = {"cron": "0 3 1 1 *", "timezone": "UTC", "holder": "a", "window_ms": 3600000, "max_attempts": 2}
+    declare(leader, job, **own)
+    client.done("schedule", "set", job, "--cron", "0 4 1 1 *", "--enforced")
+    leader.request("POST", f"/locks/{job}", {"holder": own.pop("holder"), "ttl_ms": 60000, "timetable": own})
+    equal(timetable(leader, job).json["conflicts"], ["a"], "the host that disagrees")
+    equal(client.run("schedule", "rm", job)[0], 0, "rm")
+    stored = timetable(leader, job).json
+    equal([stored[key] for key in ("enforced", "window_ms", "max_attempts")], [False, 3600000, 2], "after rm")
+
+
 def test_schedule_rm_resets_what_schedule_set_gave_without_enforced():
     leader, _ = leader_and_follower()
     client, job = Client(leader), unique("given")
