@@ -334,7 +334,7 @@ static void back_off_unavailable(struct sync *sync, const struct baton_result *r
     sync_notify(sync, &notice);
     uint64_t backoff_ms = (uint64_t)RETRY_FIRST_MS << (declarations->failures < 4 ? declarations->failures : 4);
     declarations->failures++;
-    declarations->doubted_until_ms = clock_boot_ms() + DELAYED_MS;
+    declarations_doubt(sync);
     declarations->backoff_until_ms = clock_boot_ms() + result->remaining_ms + backoff_ms / 2 + random_below(backoff_ms);
 }
 

@@ -28,6 +28,7 @@ class _Kind(NamedTuple):
     is_running: Callable[[Any], bool]  # and will end without the caller's help
     result: Callable[[Any], object]  # raises the work's failure
     is_work: Callable[[Any], bool] = lambda _: True  # False for a process that the function has seen end, and for the caller itself
+    needs_loop: bool = False  # True if the work ends only while an event loop runs
 
 
 def _refusal(work: object, advice: str) -> UnfinishedWork:
@@ -88,10 +89,11 @@ def _pool_result(call: Any) -> object:
 
 _LAZY = _Kind(lambda _: False, _refuse_iterator)
 _FUTURE = _Kind(lambda future: not future.done(), lambda future: future.result())
-_ASYNCIO_PROCESS = _Kind(lambda process: _has_no_exit_code(process) and not _has_pipes(process), _check_popen, _has_no_exit_code)
 _KINDS = {  # by name, because some of these modules are slow to import
     **dict.fromkeys(("builtins.map", "builtins.filter", "itertools.starmap", "multiprocessing.pool.IMapIterator"), _LAZY),
-    "asyncio.subprocess.Process": _ASYNCIO_PROCESS,
+    "asyncio.subprocess.Process": _Kind(
+        lambda process: _has_no_exit_code(process) and not _has_pipes(process), _check_popen, _has_no_exit_code, needs_loop=True
+    ),
     "builtins.coroutine": _Kind(lambda _: False, _refuse_coroutine),
     "concurrent.futures._base.Future": _FUTURE,
     "contextlib._GeneratorContextManagerBase": _Kind(lambda _: False, _refuse_context_manager),
@@ -138,7 +140,7 @@ def _work_in(value: Any, sizes: tuple[int, ...] = SAMPLE_SIZES) -> list[tuple[An
 
 def _finish(work: Any, kind: _Kind) -> None:
     while kind.is_running(work):
-        if is_in_event_loop() or _is_asyncio_future(type(work)) or kind is _ASYNCIO_PROCESS:  # a wait would block the loop
+        if is_in_event_loop() or _is_asyncio_future(type(work)) or kind.needs_loop:  # a wait would block the loop
             if kind is _FUTURE:
                 work.cancel()
             raise _refusal(work, "guard an `async def` function")

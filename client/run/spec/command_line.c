@@ -56,7 +56,7 @@ void spec_options_open(struct spec_options *options)
             entry->list = &option->list;
         } else {
             entry->text = &option->text;
-            entry->repeats_max = key->type == KEY_COMMAND || (key->flags & KEY_ONCE) != 0;
+            entry->repeats_max = (key->flags & KEY_ONCE) != 0;
         }
         entry++;
     }

@@ -84,30 +84,30 @@ const struct key spec_keys[] = {
      "how many hosts may fail or be absent without a halt, as in 2 or 10%", KEY_NEEDS_EACH | KEY_IN_REQUEST,
      .given = AT(has_max_failures), .option = "max-failures", .most = 10000, .preset = "0"},
     {"stage", KEY_COMMAND, AT(stage), "a number, or a command that prints one; hosts with a lower stage go first",
-     KEY_NEEDS_EACH | KEY_NULLABLE | KEY_OR_NUMBER | KEY_IN_CONDITION | KEY_IN_RUN, .option = "stage",
+     KEY_NEEDS_EACH | KEY_NULLABLE | KEY_OR_NUMBER | KEY_IN_CONDITION | KEY_IN_RUN | KEY_ONCE, .option = "stage",
      .placeholder = "STAGE"},
     {"group", KEY_ID, AT(constraints.group), "share slots, pause and halt with the group's other jobs",
      KEY_NULLABLE | KEY_IN_REQUEST, .option = "group", .placeholder = "NAME"},
 
     /* conditions */
     {"only_if", KEY_COMMAND, AT(only_if), "ask for the lock only if this check exits with 0",
-     KEY_NULLABLE | KEY_IN_CONDITION | KEY_IN_RUN, .option = "only-if"},
+     KEY_NULLABLE | KEY_IN_CONDITION | KEY_IN_RUN | KEY_ONCE, .option = "only-if"},
     {"skip_if", KEY_COMMAND, AT(skip_if), "skip the firing if this check exits with 0; exit code 1 runs the job",
-     KEY_NULLABLE | KEY_IN_CONDITION | KEY_IN_RUN, .option = "skip-if"},
+     KEY_NULLABLE | KEY_IN_CONDITION | KEY_IN_RUN | KEY_ONCE, .option = "skip-if"},
     {"after", KEY_IDS, AT(constraints.after), "wait until these jobs have succeeded, as in backup,dump",
      KEY_NULLABLE | KEY_IN_REQUEST, .option = "after", .placeholder = "JOBS", .most = 8},
     {"limit", KEY_TEXT, AT(limit_name), "wait for a slot of this entry of the top-level limits", .flags = KEY_NULLABLE},
 
     /* the steps after the command has succeeded */
     {"verify", KEY_COMMAND, AT(verify), "after the command has succeeded, hold the lock until this check exits with 0",
-     KEY_NULLABLE | KEY_IN_RUN, .option = "verify"},
+     KEY_NULLABLE | KEY_IN_RUN | KEY_ONCE, .option = "verify"},
     {"verify_timeout", KEY_DURATION, AT(verify_timeout_ms), "how long verify may take to pass, including a reboot",
      KEY_IN_RUN, .option = "verify-timeout", .least = 1000, .most = WEEK_MS, .too_long = "give at most 7d",
      .preset = "15m"},
     {"reboot_if", KEY_COMMAND, AT(reboot_if), "reboot the host after the command if this check exits with 0",
-     .flags = KEY_NEEDS_EACH | KEY_NULLABLE | KEY_IN_REQUEST | KEY_IN_RUN},
+     .flags = KEY_NEEDS_EACH | KEY_NULLABLE | KEY_IN_REQUEST | KEY_IN_RUN | KEY_ONCE},
     {"reboot_command", KEY_COMMAND, AT(reboot_command), "what reboots the host",
-     KEY_NEEDS_EACH | KEY_NULLABLE | KEY_IN_RUN, .preset_help = "systemctl reboot"},
+     KEY_NEEDS_EACH | KEY_NULLABLE | KEY_IN_RUN | KEY_ONCE, .preset_help = "systemctl reboot"},
 
     /* the command's process */
     {"user", KEY_TEXT, AT(user), "run as this user, with its groups, HOME, USER and LOGNAME; needs root", KEY_IN_RUN,

@@ -47,7 +47,7 @@ enum key_flag {
      * KEY_ID, KEY_IDS, KEY_WORDS or KEY_HOST_COUNT. A key may have both KEY_IN_RUN and KEY_NEEDS_EACH only if it is a
      * KEY_COMMAND. */
     KEY_IN_RUN = 1 << 7,
-    /* A second option would silently drop a command or a firing, and is refused. Every KEY_COMMAND is treated so. */
+    /* A second option would silently drop a command or a firing, and is refused. */
     KEY_ONCE = 1 << 8,
 };
 

@@ -12,7 +12,8 @@
 
 #define PAUSE_SEARCH_JOBS 64 /* bounds the search for a paused ancestor, also if `after` has a cycle */
 
-struct slice parent_planning_schedule(const struct lock_table *table, struct slice parent)
+/* Returns the id of the schedule whose timetable counts for the job `parent`. */
+static struct slice parent_planning_schedule(const struct lock_table *table, struct slice parent)
 {
     const struct pool_mark *participant = pool_first(table, pool_of(POOL_TIMED, parent), 0);
     return participant != NULL ? participant->entry->id : parent;

@@ -39,7 +39,4 @@ struct slice parents_find_paused(struct lock_table *table, int64_t at_s);
  * read, which bounds the cost. Overwrites `table->other`. */
 bool parent_has_missed(struct lock_table *table, struct slice job, int64_t at_s);
 
-/* Returns the id of the schedule whose timetable counts for the job `parent`. */
-struct slice parent_planning_schedule(const struct lock_table *table, struct slice parent);
-
 #endif

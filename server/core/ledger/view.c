@@ -10,9 +10,10 @@
 #include "core/store/index.h"
 #include "core/store/slab.h"
 
-struct firing_view firing_view_of(const struct schedule_draft *draft, const struct firing_image *record)
+/* `run` is the record's run, or NULL. */
+static struct firing_view view_with_run(const struct schedule_draft *draft, const struct firing_image *record,
+                                        const struct run_image *run)
 {
-    const struct run_image *run = schedule_image_find_run(&draft->image, record->token);
     struct firing_view view = {.schedule_id = draft->image.id,
                                .record = *record,
                                .message = run == NULL ? slice_of(NULL) : run->report.message};
@@ -28,19 +29,24 @@ struct firing_view firing_view_of(const struct schedule_draft *draft, const stru
     return view;
 }
 
-/* A record from before feature version 11 lacks the flag, but its run may still be there. */
-bool firing_lacks_result(const struct schedule_image *image, const struct firing_image *record)
+struct firing_view firing_view_of(const struct schedule_draft *draft, const struct firing_image *record)
 {
-    const struct run_image *run = schedule_image_find_run(image, record->token);
-    return record->lacks_result || (record->state == FIRING_SUCCEEDED && run != NULL && run_lacks_result(run));
+    return view_with_run(draft, record, schedule_image_find_run(&draft->image, record->token));
+}
+
+void firing_view_judge_result(const struct lock_table *table, const struct run_image *run, struct firing_view *view)
+{
+    /* A record from before feature version 11 lacks the flag, but its run may still be there. */
+    view->record.lacks_result |= view->record.state == FIRING_SUCCEEDED && run != NULL && run_lacks_result(run);
+    lost_periods_annotate(&table->numbers, view);
 }
 
 struct firing_view firing_read_view_of(const struct lock_table *table, const struct firing_image *record)
 {
-    struct firing_view view = firing_view_of(&table->draft, record);
+    const struct run_image *run = schedule_image_find_run(&table->draft.image, record->token);
+    struct firing_view view = view_with_run(&table->draft, record, run);
     view.awaits_reboot = firing_awaits_reboot(table, &view.record);
-    view.record.lacks_result = firing_lacks_result(&table->draft.image, record);
-    lost_periods_annotate(&table->numbers, &view);
+    firing_view_judge_result(table, run, &view);
     return view;
 }
 

@@ -5,8 +5,8 @@
 #include "core/store/table.h"
 
 struct firing_view firing_view_of(const struct schedule_draft *draft, const struct firing_image *record);
-/* Whether the firing counts as succeeded although its holder reported no result. */
-bool firing_lacks_result(const struct schedule_image *image, const struct firing_image *record);
+/* Marks the view if its holder reported no result, or if a restore has lost the result. `run` may be NULL. */
+void firing_view_judge_result(const struct lock_table *table, const struct run_image *run, struct firing_view *view);
 /* firing_view_of for a read, with what only a reader needs. The record must be in `table->draft`. */
 struct firing_view firing_read_view_of(const struct lock_table *table, const struct firing_image *record);
 

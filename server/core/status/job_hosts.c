@@ -176,17 +176,15 @@ static uint32_t disputed_definition(const struct lock_table *table, struct slice
     return is_disputed ? leading : 0;
 }
 
-/* Finds the hosts whose definition of a job differs from the majority's, among the agents that are up. If there are
- * any, they replace the differing hosts in `notes`, and a host of the majority becomes `notes->reference`. The hosts of
- * a rolling job are compared in rolling_summary.c instead. */
+/* Finds the hosts whose definition of a job differs from the majority's, among the agents that are up. `notes` must
+ * have no differing hosts yet. A host of the majority becomes `notes->reference`. The hosts of a rolling job are
+ * compared in rolling_summary.c instead. */
 void job_find_differing(const struct lock_table *table, struct slice id, struct job_notes *notes)
 {
     uint32_t typical = disputed_definition(table, id);
     if (typical == 0) {
         return;
     }
-    memset(notes->differing, 0, sizeof notes->differing);
-    notes->n_differing = 0;
     struct job_agents at = {.lists = job_lists_seek(table, id)};
     for (const struct table_agent *agent; (agent = job_agents_next(&at)) != NULL;) {
         uint32_t own = agent->image.state == AGENT_UP ? definition_in(agent->list, id) : 0;

@@ -53,10 +53,11 @@ static bool job_holds_lock(struct lock_table *table, struct slice job)
 
 /* Finds out whether `job` is waiting to run. For a rolling job, the result is that of the first undrained host that is
  * waiting, among at most STEP_SCHEDULES hosts. */
-static struct pending_run job_find_pending_run(struct lock_table *table, struct slice job, struct status_time now)
+static struct pending_run job_find_pending_run(struct lock_table *table, struct slice job, bool is_rolling,
+                                               struct status_time now)
 {
     struct derivation derivation = {.table = table, .now = now};
-    if (!job_is_rolling(table, job)) {
+    if (!is_rolling) {
         return schedule_find_pending_run(&derivation, job);
     }
     struct pending_run pending = {0};
@@ -118,42 +119,49 @@ static void parent_find_hold(struct lock_table *table, struct blocking_parent *j
     }
 }
 
-/* `instant_s` is that of the parent's firing which the child needs. */
+/* What a child's firing needs of one parent. */
+struct parent_need {
+    enum outcome_code code; /* OUTCOME_DONE, or why the parent keeps the child from starting */
+    int64_t instant_s;      /* of the parent's firing that the child needs */
+    bool has_timetable;
+};
+
 static struct blocking_parent parent_describe(struct lock_table *table, const struct parent_search *search,
-                                              struct slice id, int64_t instant_s)
+                                              struct slice id, struct parent_need need)
 {
-    struct blocking_parent job = {
-        .id = id, .is_rolling = job_is_rolling(table, id), .is_hidden = !permit_covers(search->permit, id)};
+    struct blocking_parent job = {.id = id,
+                                  .is_skipped = need.code == OUTCOME_PARENT_SKIPPED,
+                                  .is_rolling = job_is_rolling(table, id),
+                                  .is_hidden = !permit_covers(search->permit, id)};
     if (job.is_hidden) {
         return job;
     }
-    struct timetable_plan plan;
-    job.lacks_timetable = !lock_table_plan(table, parent_planning_schedule(table, id), &plan);
+    job.lacks_timetable = !need.has_timetable;
     job.has_problem = job_has_problem(table, id, search->now);
-    job.has_round =
-        job.is_rolling && newest_round_s(table, id) == instant_s && !round_is_followed_by_rerun(table, id, instant_s);
+    job.has_round = job.is_rolling && newest_round_s(table, id) == need.instant_s &&
+                    !round_is_followed_by_rerun(table, id, need.instant_s);
     job.may_still_run = table_open_draft(table, id) != NULL && job_may_still_run(table);
-    job.pending = job_find_pending_run(table, id, search->now);
+    job.pending = job_find_pending_run(table, id, job.is_rolling, search->now);
     job.pending.is_running = job_holds_lock(table, id);
     job.seen_token = job_find_seen_token(table, id);
     parent_find_hold(table, &job);
     return job;
 }
 
-/* Returns OUTCOME_DONE, or why the job `id` keeps the firing `child` from starting. Sets `*instant_s` to the instant of
- * the job's firing that the child needs. The id must point into an `after` list, because the newline behind it is read
- * too. */
-static enum outcome_code parent_judge(struct lock_table *table, const struct parent_search *search, struct slice id,
-                                      struct waiting_firing child, int64_t *instant_s)
+/* The id must point into an `after` list, because the newline behind it is read too. */
+static struct parent_need child_find_need(struct lock_table *table, const struct parent_search *search, struct slice id,
+                                          struct waiting_firing child)
 {
     struct parent_query parents;
     parents_find_plans(table, (struct slice){id.base, id.len + 1}, &parents);
     const struct timetable_plan *plan = &parents.plans[0];
     const int64_t at_s = child.at_s != 0 ? child.at_s : search->now.wall_ms / 1000;
-    *instant_s = plan->hash != 0 ? search->last_instant_s(search->arg, &plan->definition, at_s) : 0;
-    const struct parent_facts facts = {.at_s = child.at_s, .instants_s = {*instant_s}};
+    const int64_t instant_s = plan->hash != 0 ? search->last_instant_s(search->arg, &plan->definition, at_s) : 0;
+    const struct parent_facts facts = {.at_s = child.at_s, .instants_s = {instant_s}};
     const struct child_firing firing = {.facts = &facts, .trigger = child.trigger, .is_rerun = child.is_rerun};
-    return parents_judge(table, &parents, &firing, &(struct slice){0});
+    return (struct parent_need){.code = parents_judge(table, &parents, &firing, &(struct slice){0}),
+                                .instant_s = instant_s,
+                                .has_timetable = plan->hash != 0};
 }
 
 /* Higher means that the operator can do more about the parent. 0: there is no parent. */
@@ -173,11 +181,9 @@ static struct blocking_parent firing_find_parent(struct lock_table *table, const
 {
     struct blocking_parent found = {0};
     for (struct slice id; lines_next(&after, &id);) {
-        int64_t instant_s;
-        enum outcome_code code = parent_judge(table, search, id, child, &instant_s);
-        if (code != OUTCOME_DONE) {
-            struct blocking_parent parent = parent_describe(table, search, id, instant_s);
-            parent.is_skipped = code == OUTCOME_PARENT_SKIPPED;
+        const struct parent_need need = child_find_need(table, search, id, child);
+        if (need.code != OUTCOME_DONE) {
+            const struct blocking_parent parent = parent_describe(table, search, id, need);
             found = parent_rank(&parent) > parent_rank(&found) ? parent : found;
         }
     }
@@ -203,7 +209,11 @@ void status_find_parent(struct lock_table *table, const struct parent_search *se
 
 void status_find_idle_parent(struct lock_table *table, const struct parent_search *search, struct job_status *child)
 {
-    const struct pending_run pending = job_find_pending_run(table, child->id, search->now);
+    if (child->constraints.after.len == 0) {
+        return;
+    }
+    const struct pending_run pending =
+        job_find_pending_run(table, child->id, job_is_rolling(table, child->id), search->now);
     if (!pending.firing.waits_for_parent) {
         return;
     }

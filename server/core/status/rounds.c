@@ -277,8 +277,7 @@ struct slice round_add_host(struct round *round, struct lock_table *table, const
     }
     const struct slice host =
         slice_is_present(record->holder) && !schedule_has_job(image) ? record->holder : part_host(table);
-    lost_periods_annotate(&table->numbers, view);
-    view->record.lacks_result = firing_lacks_result(image, record);
+    firing_view_judge_result(table, schedule_image_find_run(image, record->token), view);
     round->latest = round_note_of(table, permit, host, record);
     round->rerun_of_s = record->trigger == round->key.trigger ? record->rerun_of_s : round->rerun_of_s;
     round->n_hosts++;

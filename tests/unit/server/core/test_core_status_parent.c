@@ -20,7 +20,7 @@ static int64_t last_instant_s(void *arg, const struct timetable_definition *defi
 static struct blocking_parent find(struct fixture *f, const struct permit *permit, const char *after)
 {
     const struct parent_search search = {.permit = permit, .now = now_of(f), .last_instant_s = last_instant_s};
-    struct job_status child = {.state = JOB_FAILING, .constraints.after = slice_of(after)};
+    struct job_status child = {.constraints.after = slice_of(after)};
     status_find_parent(f->table, &search, &child);
     return child.cause.parent;
 }
