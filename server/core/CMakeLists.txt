@@ -8,7 +8,6 @@ baton_room(core
         commands/acquire_firing.c
         commands/acquire_preview.c
         commands/acquire_turn.c
-        commands/acquire_window.c
         commands/action.c
         commands/agent.c
         commands/drain.c

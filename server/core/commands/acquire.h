@@ -133,6 +133,9 @@ void acquire_find_trigger(struct acquisition *acquisition, struct slice occurren
 /* Sets `key`. Returns true if the request can't have that occurrence. */
 bool acquire_refuses_firing(struct acquisition *acquisition);
 bool acquire_refuses_rerun(struct acquisition *acquisition);
+bool acquire_refuses_time(struct acquisition *acquisition);
+bool acquire_refuses_replaced_firing(struct acquisition *acquisition);
+bool acquire_refuses_skipped_turn(struct acquisition *acquisition);
 bool acquire_refuses_freeze(struct acquisition *acquisition);
 bool acquire_refuses_overlap(struct acquisition *acquisition);
 bool acquire_refuses_planned_expiry(struct acquisition *acquisition);
@@ -148,12 +151,6 @@ bool acquire_refuses_request(struct acquisition *acquisition, bool applies, enum
 bool acquire_refuses_halt(struct acquisition *acquisition);
 bool acquire_refuses_parents(struct acquisition *acquisition);
 bool acquire_refuses_shared_slots(struct acquisition *acquisition);
-
-/* ---- acquire_window.c: checks of the start window, which return true if they refuse ---- */
-
-bool acquire_refuses_time(struct acquisition *acquisition);
-bool acquire_refuses_replaced_firing(struct acquisition *acquisition);
-bool acquire_refuses_skipped_turn(struct acquisition *acquisition);
 
 /* ---- acquire_turn.c: checks of a participant's turn, which return true if they refuse ---- */
 

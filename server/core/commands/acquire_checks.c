@@ -2,9 +2,9 @@
  * documents ("Order of checks"), and stops at the first that returns true. That check has set a refusal, or has
  * recognized a repeat of an earlier request. If no check returns true, the acquire is to be granted.
  *
- * This file has the checks that a plain lock needs. Those of firings are in acquire_firing.c and acquire_window.c, and
- * those of agents and rolling jobs in acquire_constraints.c and acquire_turn.c. A plain lock passes all of them, unless
- * its job is paused or its holder is drained.
+ * This file has the checks that a plain lock needs. Those of firings are in acquire_firing.c, and those of agents and
+ * rolling jobs in acquire_constraints.c and acquire_turn.c. A plain lock passes all of them, unless its job is paused
+ * or its holder is drained.
  *
  * The checks change no stored state and fill no outcome, so that apply_acquire and the leader's previews
  * (acquire_preview.c) can share them. */

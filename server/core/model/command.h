@@ -165,7 +165,7 @@ struct acquire_command {
     /* The next two fields need feature version 7, and are not part of the fingerprint. */
     bool has_stage_failed; /* the host declines (FIRING_REASON_DECLINED) because its stage command failed */
     /* Limits when the firing may start: from FIRING_EARLY_MS before its instant until this long after its instant. 0:
-     * no limit. Without an agreed wall clock, the limit is checked only for a trigger (commands/acquire_window.c). */
+     * no limit. Without an agreed wall clock, the limit is checked only for a trigger (commands/acquire_firing.c). */
     uint64_t start_within_ms;
 
     /* The holder will not release the lock ("release": false). The expiry then ends the run as RUN_ENDED, and counts as
