@@ -235,7 +235,7 @@ groups:
               unless max by (cluster) (baton_jobs{state="failing"}) <= count by (cluster) (max by (cluster, schedule) (
                 baton_job_state{state="failing"} or baton_job_acknowledged{state="failing"}
               ))
-            or max by (cluster, schedule) (min_over_time(baton_schedule_overdue[1m])) == 1
+            or max by (cluster, schedule) (min_over_time(baton_schedule_overdue[1m]) or baton_schedule_overdue) == 1
               unless on (cluster, schedule) max_over_time(baton_job_state{state=~"stuck|no_host"}[2m])
               unless on (cluster, schedule) max_over_time(baton_job_acknowledged[2m])
         labels:
@@ -379,7 +379,7 @@ groups:
   #
   # A missed or failed firing raises no alert of its own if a BatonJob* alert reported it. The subquery with `[15m:1m]` finds the
   # other firings: for each minute, it takes the series that got a new value, and drops those whose job had a problem at that time.
-  # It looks a minute back, because the job's state can be one scrape behind.
+  # It looks a minute back, because the job's state can be one scrape behind. JOB@HOST belongs to JOB only if it has no state itself.
   - name: baton-firings
     rules:
       # What an outage made a schedule miss is recorded afterwards, and may be old by then.
@@ -411,15 +411,16 @@ groups:
           ))
           unless on (cluster, schedule, reason) (
             max_over_time(baton_schedule_last_missed_timestamp_seconds[15m]) unless on (cluster, schedule, reason) max_over_time((
-              label_replace(
-                max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_missed_timestamp_seconds[2m] offset 1m))
-                  unless max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_missed_timestamp_seconds[2m] offset 1m))
-                    == max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_missed_timestamp_seconds[15m] offset 2m)),
-                "job_id", "$1", "schedule", "([^@]+).*"
-              )
+              max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_missed_timestamp_seconds[2m] offset 1m))
+                unless max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_missed_timestamp_seconds[2m] offset 1m))
+                  == max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_missed_timestamp_seconds[15m] offset 2m))
                 unless on (cluster, schedule) max_over_time(baton_job_state{state=~"failing|stuck|no_host"}[3m])
-                unless on (cluster, job_id) label_replace(
-                  max_over_time(baton_job_state{state=~"failing|stuck|no_host"}[3m]), "job_id", "$1", "schedule", "(.*)"
+                unless on (cluster, schedule) (
+                  label_replace(last_over_time(baton_schedule_last_missed_timestamp_seconds[3m]), "job_id", "$1", "schedule", "([^@]+).*")
+                    unless on (cluster, schedule) last_over_time(baton_job_state[3m])
+                    and on (cluster, job_id) label_replace(
+                      max_over_time(baton_job_state{state=~"failing|stuck|no_host"}[3m]), "job_id", "$1", "schedule", "(.*)"
+                    )
                 )
             )[15m:1m])
           )
@@ -450,15 +451,16 @@ groups:
           ))
           unless on (cluster, schedule, reason) (
             max_over_time(baton_schedule_last_failed_timestamp_seconds[15m]) unless on (cluster, schedule, reason) max_over_time((
-              label_replace(
-                max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_failed_timestamp_seconds[2m] offset 1m))
-                  unless max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_failed_timestamp_seconds[2m] offset 1m))
-                    == max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_failed_timestamp_seconds[15m] offset 2m)),
-                "job_id", "$1", "schedule", "([^@]+).*"
-              )
+              max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_failed_timestamp_seconds[2m] offset 1m))
+                unless max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_failed_timestamp_seconds[2m] offset 1m))
+                  == max by (cluster, schedule, reason) (last_over_time(baton_schedule_last_failed_timestamp_seconds[15m] offset 2m))
                 unless on (cluster, schedule) max_over_time(baton_job_state{state=~"failing|stuck|no_host"}[3m])
-                unless on (cluster, job_id) label_replace(
-                  max_over_time(baton_job_state{state=~"failing|stuck|no_host"}[3m]), "job_id", "$1", "schedule", "(.*)"
+                unless on (cluster, schedule) (
+                  label_replace(last_over_time(baton_schedule_last_failed_timestamp_seconds[3m]), "job_id", "$1", "schedule", "([^@]+).*")
+                    unless on (cluster, schedule) last_over_time(baton_job_state[3m])
+                    and on (cluster, job_id) label_replace(
+                      max_over_time(baton_job_state{state=~"failing|stuck|no_host"}[3m]), "job_id", "$1", "schedule", "(.*)"
+                    )
                 )
             )[15m:1m])
           )

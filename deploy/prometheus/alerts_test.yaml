@@ -552,7 +552,8 @@ tests:
           - {labels: '{alertname="BatonJobFailing", schedule="cancelled"}', value: 1}
           - {labels: '{alertname="BatonJobFailing", schedule="refused"}', value: 1}
 
-  # `again` fails a second time after its alert has ended, and recovers before the next scrape.
+  # `again` fails a second time after its alert has ended, and recovers before the next scrape. `dump@eu` and `dump@us` are
+  # jobs of their own, and not hosts of `dump`.
   - name: a firing that no job alert has reported fires its own
     interval: 1m
     input_series:
@@ -576,6 +577,16 @@ tests:
         values: "1x50"
       - series: baton_schedule_last_failed_timestamp_seconds{cluster="c", schedule="sync@eu", reason="exit_code"}
         values: "_x10 590x40"
+      - series: baton_job_state{cluster="c", schedule="dump", state="failing"}
+        values: "1x50"
+      - series: baton_job_state{cluster="c", schedule="dump@eu", state="ok"}
+        values: "1x50"
+      - series: baton_schedule_last_failed_timestamp_seconds{cluster="c", schedule="dump@eu", reason="exit_code"}
+        values: "_x10 590x40"
+      - series: baton_job_state{cluster="c", schedule="dump@us", state="ok"}
+        values: "1x50"
+      - series: baton_schedule_last_missed_timestamp_seconds{cluster="c", schedule="dump@us", reason="nobody_asked"}
+        values: "_x10 590x40"
     promql_expr_test:
       - expr: count by (alertname, schedule) (max_over_time(ALERTS{alertname!="BatonNotWatched"}[1h]))
         eval_time: 50m
@@ -587,6 +598,9 @@ tests:
           - {labels: '{alertname="BatonFiringFailed", schedule="patch@drained"}', value: 1}
           - {labels: '{alertname="BatonJobFailing", schedule="sync@us"}', value: 1}
           - {labels: '{alertname="BatonFiringFailed", schedule="sync@eu"}', value: 1}
+          - {labels: '{alertname="BatonJobFailing", schedule="dump"}', value: 1}
+          - {labels: '{alertname="BatonFiringFailed", schedule="dump@eu"}', value: 1}
+          - {labels: '{alertname="BatonFiringMissed", schedule="dump@us"}', value: 1}
 
   - name: a job that is overdue by its policy fires one alert in every state, unless it is acknowledged
     interval: 1m
@@ -623,6 +637,18 @@ tests:
           - {labels: '{alertname="BatonJobFailing", schedule="paused"}', value: 1}
           - {labels: '{alertname="BatonJobFailing", schedule="planned"}', value: 1}
           - {labels: '{alertname="BatonJobStuck", schedule="slow"}', value: 1}
+
+  # A sample has the time at which its scrape began, so the newest one can be older than the scrape interval.
+  - name: an overdue job's alert lasts while the newest sample is over a minute old
+    interval: 150s
+    input_series:
+      - series: baton_schedule_overdue{cluster="c", schedule="planned"}
+        values: "1x10"
+    promql_expr_test:
+      - expr: count by (schedule) (ALERTS{alertname="BatonJobFailing"})
+        eval_time: 2m
+        exp_samples:
+          - {labels: '{schedule="planned"}', value: 1}
 
   - name: a lock with a policy expires, one without, and none
     interval: 1m
