@@ -108,11 +108,17 @@ export async function a_halted_round_is_rerun_on_its_failed_hosts_by_default() {
     await shoot(page, "rerun-halted-all");
     await page.keyboard.press("Escape");
     await act(page, "Rerun…", "Rerun");
+    await showsTurns(page, ["db-2 waiting", "db-3 waiting", "db-4 waiting", "db-1 succeeded"]);
+    await page.getByRole("button", { name: "Rerun…", exact: true }).click(); // as a colleague would, before db-2 has started
+    await page.getByLabel("Reason", { exact: true }).fill("again");
+    await page.getByRole("button", { name: "Rerun", exact: true }).click();
+    await until(() => page.evaluate(() => document.querySelector("dialog .error")?.textContent !== ""), "a response");
     const firings = await Promise.all(hosts.map((host) => firingsOf(at, `compact@${host}`)));
     equal(firings.map(({ length }) => length), [1, 2, 1, 1], "the firings of each host");
     await run(at, "compact@db-2", "db-2", firings[1][0].occurrence, SUCCEEDED);
     equal((await acquire(at, "db-3", round)).status, 201, "the next host");
-    await close(page);
+    await shoot(page, "rerun-halted-again");
+    await page.context().close();
 }
 
 export async function rounds_of_a_thousand_hosts_are_paged_and_searched() {

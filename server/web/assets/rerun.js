@@ -64,7 +64,8 @@ export function triggerOnce(id) {
 }
 
 /**
- * The choice between the hosts that a round has left behind, which is the default, and all hosts.
+ * The choice between the hosts that a round has left behind, which is the default, and all hosts. The default also stands if it
+ * names no host: the node then refuses it, whereas the other choice would run the waiting hosts twice.
  * @param {ReturnType<typeof hostsByResult>} hosts
  * @param {(isForAll: boolean) => void} chosen
  */
@@ -72,9 +73,10 @@ function hostChoice({ failed, missed, skipped }, chosen) {
     const option = (/** @type {"remaining" | "all"} */ value, /** @type {string} */ label) => el("div", { class: "choice" },
         el("input", { type: "radio", name: "hosts", id: `hosts-${value}`, value, checked: value === "remaining", on: { change: () => chosen(value === "all") } }),
         el("label", { for: `hosts-${value}` }, label));
+    const first = `The hosts that failed: ${named(failed) || "none that isn’t already waiting or running"}`;
     const others = [...missed, ...skipped];
     return el("div", { role: "radiogroup", "aria-label": "Hosts" },
-        option("remaining", `The hosts that failed: ${named(failed)}${others.length > 0 ? `; and those that missed or skipped their turn: ${named(others)}` : ""}`),
+        option("remaining", others.length > 0 ? `${first}; and those that missed or skipped their turn: ${named(others)}` : first),
         option("all", "Every host, in a new round"));
 }
 
@@ -89,7 +91,7 @@ export function askTrigger({ id, job, timetable, rounds }, done, firing, host) {
     const target = host ? `${id}@${host}` : id;
     const send = triggerOnce(target);
     const hosts = job && rounds?.current && !host ? hostsByResult(rounds.current, job) : null;
-    const hasChoice = hosts !== null && hosts.failed.length > 0 && Boolean(job?.halt) && !instant;
+    const hasChoice = hosts !== null && hosts.failed.length + hosts.waiting.length > 0 && Boolean(job?.halt) && !instant;
     const runner = host ?? (isRolling(job) ? "every host of the job" : job?.agentless ? "one host" : "one of the job’s agents");
     const effects = el("div", { "aria-live": "polite" });
     const explain = (/** @type {boolean} */ isForAll) => {
