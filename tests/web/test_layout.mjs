@@ -59,6 +59,15 @@ export async function long_output_and_reasons_leave_room_on_a_phone() {
             (elements) => elements.filter((one) => one.offsetHeight > innerHeight / 2.5).map((one) => one.outerHTML.slice(0, 80)));
         equal(tall, [], `what takes more than 40% of the screen in ${hash}`);
     }
+    await request("PUT", `${at}/freezes/words`, why);
+    await page.goto(`${at}/#/jobs/words`);
+    await page.reload();
+    for (const name of ["Resume…", "Pause…"]) {
+        await page.getByRole("button", { name, exact: true }).click();
+        const { height } = await page.locator("dialog p", { hasText: "The storage array" }).boundingBox();
+        check(height < page.viewportSize().height / 2.5, `the reason is ${height} pixels tall in ${name}`);
+        await page.keyboard.press("Escape");
+    }
     await close(page);
 }
 

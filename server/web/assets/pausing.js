@@ -3,7 +3,7 @@ import { lengthField, putFreeze } from "./actions.js";
 import { ask, read } from "./api.js";
 import { nodeNow, zonedMoment } from "./clock.js";
 import { field, question, whoAndWhy } from "./dialog.js";
-import { el, setText } from "./dom.js";
+import { bounded, el, setText } from "./dom.js";
 import { reasonSuffix } from "./reasons.js";
 
 /** @typedef {{scope: string, actor: string, reason: string, starts_at: string, expires_at: string}} PlannedPause */
@@ -145,7 +145,8 @@ export function askPause({ id, freeze }, done) {
     question(`Pause ${id}`, {
         content: [
             el("p", {}, "No host starts the job during the pause. A run that has started continues."),
-            freeze?.scope === id && el("p", { class: "warning" }, `A pause without a start replaces the one by ${freeze.actor}${reasonSuffix(freeze.reason)}`),
+            freeze?.scope === id && el("p", { class: "warning" },
+                bounded(`A pause without a start replaces the one by ${freeze.actor}${reasonSuffix(freeze.reason)}`)),
             ...pauseFields(),
         ],
         verb: "Pause",

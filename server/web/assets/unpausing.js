@@ -4,7 +4,7 @@ import { remove } from "./actions.js";
 import { ask, where } from "./api.js";
 import { zonedMoment } from "./clock.js";
 import { adminOnly, question, whoAndWhy } from "./dialog.js";
-import { el, put } from "./dom.js";
+import { bounded, el, put } from "./dom.js";
 import { describePlan, readPauses } from "./pausing.js";
 import { reasonSuffix } from "./reasons.js";
 
@@ -29,7 +29,7 @@ function askToEnd(title, { path, look, gone, warning, verb, dismissal }, done) {
     let shown = null;
     const show = (/** @type {Sight | null} */ sight) => {
         shown = sight;
-        put(place, ...(sight?.lines ?? [gone]).map((line) => el("p", {}, line)));
+        put(place, ...(sight?.lines ?? [gone]).map((line) => el("p", {}, bounded(line))));
     };
     const act = async (/** @type {{actor: string, reason: string}} */ who) => {
         const sight = await look();
