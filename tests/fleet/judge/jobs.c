@@ -146,39 +146,58 @@ static void jobs_add_claims(struct history *history, const struct machine *machi
     }
 }
 
+/* When a machine of this host is running without the job. */
+static struct spans host_find_unlisted(const struct history *history, int job, int host)
+{
+    struct arena *arena = history->arena;
+    struct spans unlisted = {0};
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        const struct machine *machine = &history->machines[i];
+        if (machine->host == host) {
+            unlisted = spans_unite(arena, unlisted,
+                                   spans_subtract(arena, machine->alive, machine_find_listing(arena, machine, job)));
+        }
+    }
+    return unlisted;
+}
+
 static struct spans member_find_listing(const struct history *history, int job, int host)
 {
     struct arena *arena = history->arena;
     struct spans declared = {0};
-    struct spans withdrawn = history->hosts[host].forgotten.possibly;
+    struct spans withdrawn =
+        spans_unite(arena, history->hosts[host].forgotten.possibly, host_find_unlisted(history, job, host));
     for (int i = 0; i < history->journal->machine_count; i++) {
         const struct machine *machine = &history->machines[i];
         if (machine->host == host) {
             struct spans listing = machine_find_listing(arena, machine, job);
             declared = spans_unite(arena, declared, spans_intersect(arena, listing, machine->connected));
-            withdrawn = spans_unite(arena, withdrawn, spans_subtract(arena, machine->alive, listing));
         }
     }
     return spans_latch(arena, spans_delay(arena, spans_subtract(arena, declared, withdrawn), NOTICE_MS), withdrawn);
 }
 
-/* When one host has dropped the job, and those that still have it are away. The operator may mean to remove the job.
- * Excuse: being-removed. */
+/* When one host has dropped the job, and those that still have it are away. The operator may mean to remove the job. A
+ * clone that keeps the job must run it while it is up, but is not another host. Excuse: being-removed, one-host. */
 static struct spans job_find_removals(const struct history *history, int index)
 {
     struct arena *arena = history->arena;
     struct spans served = {0};
+    struct spans kept = {0}; /* served by a host whose machines all have the job */
     struct spans dropped = {0};
     for (int i = 0; i < history->journal->machine_count; i++) {
         const struct machine *machine = &history->machines[i];
         struct spans listing = machine_find_listing(arena, machine, index);
-        served = spans_unite(arena, served, spans_intersect(arena, listing, machine->connected));
+        struct spans serving = spans_intersect(arena, listing, machine->connected);
+        served = spans_unite(arena, served, serving);
+        kept =
+            spans_unite(arena, kept, spans_subtract(arena, serving, host_find_unlisted(history, index, machine->host)));
         for (size_t k = 0; k < listing.count; k++) {
             int64_t told_ms = spans_find_next(machine->connected, listing.items[k].to_ms);
             spans_add(arena, &dropped, listing.items[k].to_ms, time_add(told_ms, NOTICE_MS));
         }
     }
-    return spans_latch(arena, spans_subtract(arena, dropped, served), served);
+    return spans_subtract(arena, spans_latch(arena, spans_subtract(arena, dropped, kept), kept), served);
 }
 
 /* Excuse: unsettled. */
