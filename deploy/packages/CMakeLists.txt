@@ -1,6 +1,6 @@
 # What the packages have beside the programs, and how CPack makes them; deploy/packages.sh runs it all. Each component is a package:
 #   batond        server, unit, configuration
-#   baton         command, the units of agent and notifier, completion
+#   baton         command, guard.sh, the units of agent and notifier, completion
 #   libbaton0     libbaton.so.0 (as RPM libbaton)
 #   libbaton      headers, archive, pkg-config and CMake files: libbaton-dev (as RPM libbaton-devel), without libbaton.so.0
 set(BATON_MAINTAINER "baton maintainers <maintainers@baton.invalid>" CACHE STRING "Who answers for the packages: NAME <ADDRESS>")
@@ -27,6 +27,7 @@ install(FILES baton-notify.sysusers DESTINATION lib/sysusers.d RENAME baton-noti
 install(PROGRAMS ../backup.sh DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/batond/examples COMPONENT batond EXCLUDE_FROM_ALL)
 install(FILES agent.yaml allow-setuid.conf as-root.conf crontab.conf notify.env DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/baton/examples COMPONENT baton EXCLUDE_FROM_ALL)
 
+install(PROGRAMS ${PROJECT_SOURCE_DIR}/openapi/examples/guard.sh DESTINATION bin COMPONENT baton)
 install(FILES completion/batond DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT batond)
 install(FILES completion/baton DESTINATION ${CMAKE_INSTALL_DATADIR}/bash-completion/completions COMPONENT baton)
 
@@ -39,6 +40,8 @@ foreach(component batond baton libbaton0 libbaton)
     set(BATON_OVERRIDES "")
     if(component STREQUAL libbaton)
         set(package libbaton-dev)
+    elseif(component STREQUAL baton)
+        set(BATON_OVERRIDES "# Crontabs call it by this name, also on hosts without the package.\nscript-with-language-extension [usr/bin/guard.sh]\n")
     elseif(component STREQUAL libbaton0)
         set(BATON_OVERRIDES "# CPack writes scripts that do what the trigger does, too.\nmaintscript-calls-ldconfig\n")
     endif()
@@ -70,6 +73,7 @@ find_program(SCDOC scdoc)
 if(SCDOC AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug" AND (CMAKE_CROSSCOMPILING_EMULATOR OR NOT CMAKE_CROSSCOMPILING)) # the programs must run
     manual(batond 8 batond batond)
     manual(baton 1 baton baton)
+    manual(guard.sh 1 baton)
     manual(libbaton 3 libbaton)
 endif()
 get_property(files DIRECTORY PROPERTY PACKED)

@@ -25,7 +25,7 @@ set(CPACK_DEBIAN_BATON_PACKAGE_NAME baton)
 set(CPACK_DEBIAN_BATON_PACKAGE_SECTION admin)
 set(CPACK_DEBIAN_BATON_PACKAGE_DEPENDS "passwd | systemd")
 set(CPACK_DEBIAN_BATON_PACKAGE_RECOMMENDS tzdata)
-set(CPACK_DEBIAN_BATON_PACKAGE_SUGGESTS "bash-completion, batond")
+set(CPACK_DEBIAN_BATON_PACKAGE_SUGGESTS "bash-completion, batond, curl")
 set(CPACK_DEBIAN_BATON_DESCRIPTION
     "runs jobs of many hosts on one of them, under the locks of batond
 Runs a command while it holds a lock, and never beyond it: from cron, from a

@@ -4,7 +4,7 @@
 #   0 3 * * * /usr/local/bin/guard.sh nightly --cron '0 3 * * *' -- /usr/local/bin/backup
 #
 # It renews the lock while the command or its background work runs, stops them if the lock is lost, and reports the exit code.
-# Needs any sh on Linux, curl and setsid. README.md beside it has the settings and the exit codes.
+# Needs any sh on Linux, curl and setsid. `man guard.sh`, or README.md beside its source, has the settings and the exit codes.
 
 # An assignment in this script also changes the environment's variable of that name, so the command gets this copy.
 # shellcheck disable=SC3045 # only bash needs -n, for its read-only variables

@@ -32,7 +32,7 @@ lacks() {
 
 is_installed() {
     DESTDIR=$mine/root cmake --install "$mine/b" && "$prefix/sbin/batond" --version && "$prefix/bin/baton" --version || return 1
-    for file in baton.h baton.pc libbaton.a libbaton.so libbaton.so.0; do
+    for file in guard.sh baton.h baton.pc libbaton.a libbaton.so libbaton.so.0; do
         find "$prefix" -name "$file" | grep . || return 1
     done
 }

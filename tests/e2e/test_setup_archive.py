@@ -29,6 +29,7 @@ TEXTS = (
     "share/doc/baton/old/NOTES",
     "share/doc/batond/examples/batond.env",
     "share/man/man1/baton.1.gz",
+    "share/man/man1/guard.sh.1.gz",
     "share/man/man8/batond.8.gz",
 )
 
@@ -40,6 +41,7 @@ class Archive:
         self.path = pathlib.Path(harness.ROOT, unique("an archive"))
         for name in TEXTS:
             self.write(name, name)
+        self.write("bin/guard.sh", "#!/bin/sh\n", 0o700)
         self.write("sbin/batond", '#!/bin/sh\nexec "$(dirname "$(readlink -f "$0")")/../lib/baton/server/batond" "$@"\n', 0o700)
         for name, program in (("bin/baton", harness.BATON), ("lib/baton/server/batond", harness.BATOND)):
             self.write(name, "", 0o700)
@@ -73,7 +75,7 @@ def test_a_node_runs_from_its_installed_programs() -> None:
     with Target() as host:
         host.setup(archive.batond, bundle, says=f'Start it with: "{host.prefix}/sbin/"batond service --root')
         for path in host.prefix.rglob("*"):
-            is_executable = path.is_dir() or (path.name in ("baton", "batond") and path.parent.name != "completions")
+            is_executable = path.is_dir() or (path.name in ("baton", "batond", "guard.sh") and path.parent.name != "completions")
             equal(path.stat().st_mode & 0o7777, 0o755 if is_executable else 0o644, f"the mode of {path}")
         before = host.files()
         host.setup(archive.batond, says="unchanged")
@@ -99,6 +101,23 @@ def test_an_upgrade_keeps_the_roles_and_removes_old_files() -> None:
         check(not (host.prefix / "share/doc/baton/old").exists() and not list(host.prefix.rglob(".*")), str(host.files()))
     equal(sorted(os.listdir(node.prefix / "lib/baton/server")), ["batond", "libnew.so"], "the server")
     equal([name for name in job_host.files() if "batond" in name or "server" in name], [], "a job host's server")
+
+
+def test_only_the_guard_that_setup_installed_is_replaced_or_removed() -> None:
+    archive, host = Archive(), Target()
+    guard = host.prefix / "bin/guard.sh"
+    guard.parent.mkdir(parents=True)
+    guard.write_text("edited")
+    host.setup(archive.baton, says=f"kept your own {guard}")
+    host.setup(archive.baton, "--uninstall")
+    equal(guard.read_text(), "edited", "the host's own copy")
+    guard.unlink()
+    for text in ("older", "newer"):
+        archive.write("bin/guard.sh", text, 0o700)
+        host.setup(archive.baton)
+        equal(guard.read_text(), text, "the archive's copy")
+    host.setup(archive.baton, "--uninstall")
+    equal((host.files(), guard.parent.is_dir()), ({}, True), "the files, and whether bin is left")
 
 
 def test_a_refusal_installs_nothing() -> None:

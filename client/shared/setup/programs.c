@@ -20,9 +20,11 @@
 
 #include "shared/setup/setup_private.h"
 
-#define SERVER   "lib/baton/server"
-#define MANIFEST "lib/baton/installed.json"
-#define SANDBOX  "baton-agent-sandbox"
+#define SERVER       "lib/baton/server"
+#define MANIFEST     "lib/baton/installed.json"
+#define SANDBOX      "baton-agent-sandbox"
+#define GUARD        "bin/guard.sh"
+#define GUARD_MANUAL "share/man/man1/guard.sh.1.gz"
 
 static const char *const units[] = {"batond", "baton-notify", "baton-agent", "baton-cron"};
 
@@ -70,10 +72,16 @@ static bool is_of_server(const char *file)
     return strstr(file, "batond") != NULL || strcmp(file, SERVER) == 0;
 }
 
+static bool is_of_guard(const char *file)
+{
+    return strcmp(file, GUARD) == 0 || strcmp(file, GUARD_MANUAL) == 0;
+}
+
 /* Whether `file` is a path that setup may install or delete. This guards against a damaged manifest. */
 static bool is_ours(const char *file)
 {
-    return strstr(file, "baton") != NULL && strstr(file, "..") == NULL && strcmp(file, MANIFEST) != 0;
+    return is_of_guard(file) ||
+           (strstr(file, "baton") != NULL && strstr(file, "..") == NULL && strcmp(file, MANIFEST) != 0);
 }
 
 /* ---- checks before an installation ---- */
@@ -201,6 +209,24 @@ static void files_find(struct programs *programs, const char *file)
     }
 }
 
+/* guard.sh is not among the `parts`, because a host may have a copy that somebody has installed by hand and edited.
+ * Crontabs depend on that copy, so it stays. */
+static void guard_find(struct programs *programs)
+{
+    const char *target = target_of(programs, GUARD);
+    const char *offered = setup_read(programs->setup, source_of(programs, GUARD));
+    const char *present = setup_read(programs->setup, target);
+    if (offered == NULL) {
+        return;
+    }
+    if (present != NULL && !text_is_same(present, offered) && json_object_get(programs->files, GUARD) == NULL) {
+        command_say("kept your own %s: to get this release's, delete it and repeat this command", target);
+        return;
+    }
+    files_find(programs, GUARD);
+    files_find(programs, GUARD_MANUAL);
+}
+
 /* Removes the files in the manifest that are not in `wanted`, and baton's own directories once they are empty. Also
  * removes all temporary copies that were not moved into place. */
 static bool files_prune(struct programs *programs)
@@ -216,7 +242,8 @@ static bool files_prune(struct programs *programs)
             (!is_wanted && !tree_remove(programs->setup, target_of(programs, file)))) {
             return false;
         }
-        for (const char *end = file + strlen(file); !is_wanted && end > strstr(file, "baton"); end--) {
+        const char *own = strstr(file, "baton");
+        for (const char *end = file + strlen(file); !is_wanted && own != NULL && end > own; end--) {
             if (*end == '/') {
                 (void)rmdir(target_of(programs, setup_format(programs->setup, "%.*s", (int)(end - file), file)));
             }
@@ -241,7 +268,8 @@ static void restarts_plan(struct programs *programs)
         }
         for (void *at = json_object_iter(changed); at != NULL; at = json_object_iter_next(changed, at)) {
             const char *file = json_object_iter_key(at);
-            if (strncmp(file, "share/", strlen("share/")) != 0 && is_of_server(file) == is_of_server(units[i])) {
+            bool is_of_service = strncmp(file, "share/", strlen("share/")) != 0 && !is_of_guard(file);
+            if (is_of_service && is_of_server(file) == is_of_server(units[i])) {
                 field_set(programs->restarts, units[i], restart_mark(programs->setup, units[i]));
                 break;
             }
@@ -376,6 +404,7 @@ static int archive_install(struct programs *programs)
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
         files_find(programs, parts[i]);
     }
+    guard_find(programs);
     bool is_upgrade = field_get(programs->manifest, "version") != NULL;
     if (!files_replace(programs)) {
         return EXIT_OUTPUT;

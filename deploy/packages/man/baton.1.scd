@@ -52,4 +52,4 @@ _/var/lib/baton-agent/timetables-NAME.json_
 
 # SEE ALSO
 
-*batond*(8), *libbaton*(3)
+*batond*(8), *guard.sh*(1), *libbaton*(3)

@@ -72,7 +72,7 @@ licenses() {
 # Each option and command that --help has is in the manual, too.
 manuals() {
     made=$root/build/release/deploy/packages
-    mandoc -T lint -W warning "$made/batond.8" "$made/baton.1" "$made/libbaton.3" || return 1
+    mandoc -T lint -W warning "$made/batond.8" "$made/baton.1" "$made/guard.sh.1" "$made/libbaton.3" || return 1
     for command in "bin/batond" "bin/baton" "bin/baton run" "bin/baton schedule set"; do
         page=$(find "$made" -name "$(basename "${command%% *}").[18]")
         mandoc -T ascii "$page" | sed 's/.\x08//g' >"$scratch/page"
@@ -86,7 +86,7 @@ manuals() {
 
 rpms() {
     "$root/deploy/packages.sh" rpm --native && rpm -qp --configfiles "$debs"/batond-*.rpm | grep -x /etc/baton/batond.env || return 1
-    for file in /usr/sbin/batond /usr/bin/baton /usr/include/baton.h /usr/lib/systemd/system/batond.service; do
+    for file in /usr/sbin/batond /usr/bin/baton /usr/bin/guard.sh /usr/include/baton.h /usr/lib/systemd/system/batond.service; do
         rpm -qpl "$debs"/*.rpm | grep -x "$file" || return 1
     done
 }

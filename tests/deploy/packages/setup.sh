@@ -73,6 +73,7 @@ node() {
 job_host() {
     prints 'the agent of h1.* is up' on h1 'cp -a /srv/old unpacked; cd unpacked; ./baton setup ../hosts.bundle; rm -r ../unpacked' &&
         on h1 '[ -z "$(find /usr/local -name "batond*" -o -name server)" ] && ! id batond' &&
+        ends 64 'usage: guard.sh' on admin /usr/local/bin/guard.sh &&
         prints 'accepts the token' on admin 'baton setup cluster/admin.bundle' &&
         on h1 'env -i PATH=/usr/bin:/bin sh -c "baton run as-in-cron --ttl 1m -- true"'
 }
