@@ -20,6 +20,7 @@ HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 PAGES = ["README.md", "CONTRIBUTING.md", "SECURITY.md", "docs/**/*.md", "openapi/examples/README.md"]
 PASTED = [ROOT / "docs/tutorial.md", ROOT / "docs/guides/curl.md"]  # these pages must do their own waiting
+SECURED = [ROOT / "docs/guides/cron.md", ROOT / "docs/guides/curl.md"]  # these start on a job host of a cluster with TLS and API tokens
 AT_ONCE = 8  # most of them wait for something
 PAGE_SECONDS = 180  # a page takes half a minute; the rest is for a busy machine
 FIRING_HOURS = range(4)  # the examples fire on the hour, from midnight to 03:00, by UTC or by local time
@@ -98,7 +99,7 @@ def test(page, update):
     failures = [Failure(number, "code outside of a fence") for number in unfenced]
     failures += [Failure(number, f"a link that leads nowhere: {link}") for number, link in links.dead_links(page)]
     failures += [Failure(number, why) for number, why in inline.wrong_commands(page)]
-    steps = []
+    steps = [(pages.Block(0, "sh", []), pages.Command(str(HERE / "secured.sh"), [], 0))] if page in SECURED else []
     for block in blocks:
         if block.tested_by:
             if why := look_up(block):

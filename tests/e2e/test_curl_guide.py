@@ -1,4 +1,4 @@
-"""The short script and the crontab line with guard.sh of docs/guides/curl.md, taken from the page and run on two hosts.
+"""The README's script and the crontab line with guard.sh of docs/guides/curl.md, taken from the pages and run on two hosts.
 
 Only the node's address, the job's name and command, and the times are replaced. tests/docs runs the page's other examples.
 """
@@ -35,8 +35,8 @@ def sample(name, page=GUIDE):
     return text
 
 
-SCRIPT, GUARD_LINE, ACCESS_CHECK = sample("/usr/local/bin/nightly"), sample("guard.cron"), sample("check-access.sh")
-PYTHON = "#!/usr/bin/python3\n" + sample("export.py", "docs/guides/python.md")
+SCRIPT, GUARD_LINE = sample("/usr/local/bin/nightly", "README.md"), sample("guard.cron").splitlines()[-1]
+PYTHON = "#!/usr/bin/python3\n" + sample("export.py", "openapi/examples/README.md")
 
 
 def executable(text):
@@ -60,10 +60,9 @@ class Job:
         for old, new in {
             "127.0.0.1:7420": f"127.0.0.1:{port}",
             '"127.0.0.1", 7420': f'"127.0.0.1", {port}',
-            "10.0.0.1:7420": f"127.0.0.1:{port}",
             "/locks/nightly": f"/locks/{self.id}",
             "/locks/export": f"/locks/{self.id}",
-            "/usr/local/bin/guard.sh nightly": f"BATON_ENDPOINT=http://127.0.0.1:{port} {GUARD} {self.id}" if port else f"{GUARD} {self.id}",
+            "guard.sh nightly": f"BATON_ENDPOINT=http://127.0.0.1:{port} {GUARD} {self.id}" if port else f"{GUARD} {self.id}",
             "0 3 * * *": self.cron,
             "/usr/local/bin/backup": executable(f"#!/bin/sh\necho {host_name} >>{self.journal}\n{self.ending}\n"),
         }.items():
@@ -114,10 +113,6 @@ def check_ran_once(winners, node, port, host=None):
         wait_for(lambda job=job: job.runs() and not job.status(node)["running"], f"{job.id} has run, and its lock is gone")
         equal(run(job.command("second", port), host, BATON_CLIENT_CONFIG="")[1], "", "the output of a host that skips")
         equal((job.runs(), job.status(node)["state"]), ([winner], "ok"), job.text)
-
-
-def test_the_readme_has_the_script_of_the_guide():
-    equal(sample("/usr/local/bin/nightly", "README.md"), SCRIPT, "the README's script")
 
 
 def test_one_of_two_simultaneous_hosts_runs_the_job():
@@ -321,8 +316,6 @@ def test_guard_sh_runs_a_job_once_against_a_cluster_from_baton_init():
         cron_host, second_host = host_in("UTC"), host_in("UTC")
         for host in (cron_host, second_host):
             subprocess.run([harness.BATON, "setup", "--root", host, bundles / "hosts.bundle"], env=environment(), capture_output=True, check=True)
-        code, output = run(Job(ACCESS_CHECK).command("second", n2.http_port), second_host)
-        equal((code, json.loads(output)["held"]), (0, False), "the check of the access")
         winners = {Job(GUARD_LINE): "cron"}
         install_crontab(cron_host, [job.command("cron") for job in winners])
         with cron_on(cron_host):

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The command of docs/operations/downloads.md that builds the archive without Debian, in a fresh clone. Run by `run.sh --archive`.
+# The command of docs/operations/install.md that builds the archive without Debian, in a fresh clone. Run by `run.sh --archive`.
 #
 #   archive.sh IMAGE FOLDER    IMAGE: a minimal Debian 13. FOLDER: for what the test itself writes
 set -u

@@ -70,7 +70,7 @@ nodes_start() {
 
 clients_connect() {
     each "$job_hosts" counted 'baton setup hosts.bundle' && counted admin 'baton setup cluster/admin.bundle' &&
-        on admin 'baton hosts | grep h1; baton hosts | grep h2'
+        prints 'cluster ok' counted admin 'baton status' && on admin 'baton hosts | grep h1; baton hosts | grep h2'
 }
 
 # journals HOSTS OPTIONS
@@ -79,7 +79,7 @@ journals() {
 }
 
 job_runs() {
-    each "$job_hosts" counted "$(
+    each "$job_hosts" on "$(
         cat <<'END'
 cat >>/etc/baton/agent.yaml <<'EOF'
   - job: hello
@@ -95,7 +95,7 @@ END
 
 # The exit code says that a job is failing.
 status_shows_failure() {
-    counted admin 'baton status' | tee /dev/stderr | grep -q 'broken.*failing.*baton logs broken'
+    on admin 'baton status' | tee /dev/stderr | grep -q 'broken.*failing.*baton logs broken'
 }
 
 few_commands() {

@@ -1,6 +1,6 @@
 #!/bin/sh
 # Patches and reboots three hosts under systemd, with the jobs of docs/guides/recipes.md. They are installed from the archive
-# by the README's commands, and also run the nodes n1 to n3. Only the recipe's `pg_isready` is replaced. After a round with nothing
+# by the install page's commands, and also run the nodes n1 to n3. Only the recipe's `pg_isready` is replaced. After a round with nothing
 # to upgrade, triggers start six more: a slow but clean one, one with obstacles, one in which the canary doesn't boot, one in which a
 # host returns without its service, one in which the canary crashes after its turn, and one that breaks the canary's node.
 #
@@ -186,23 +186,24 @@ install_archive() {
     cp "$scratch"/baton-*.tar.gz "$scratch/$1/root" && on "$1" "tar -xzf baton-*-linux-*.tar.gz && cd baton-*-linux-*/; ./$2 setup"
 }
 
-# readme BEGINNING: the README's command that begins so.
-readme() {
-    grep "^$1" "$root/README.md" || echo "echo 'the README no longer has: $1'; false"
+# documented BEGINNING: the install page's command that begins so, with the chat that the page offers as the receiver.
+documented() {
+    sed 's/--notify-command .*/--webhook-file slack.url/' "$root/docs/operations/install.md" | grep "^$1" ||
+        echo "echo 'install.md no longer has: $1'; false"
 }
 
 set_up_node() {
     node=n${1#db-}
-    install_archive "$1" batond && copy desk "/home/admin/cluster/$node.bundle" "$1" && on "$1" "$(readme 'batond setup' | sed "s/n1/$node/")"
+    install_archive "$1" batond && copy desk "/home/admin/cluster/$node.bundle" "$1" && on "$1" "$(documented 'batond setup' | sed "s/n1/$node/")"
 }
 
 set_up_agent() {
-    copy desk /home/admin/cluster/hosts.bundle "$1" && on "$1" "$(readme 'baton setup hosts')"
+    copy desk /home/admin/cluster/hosts.bundle "$1" && on "$1" "$(documented 'baton setup hosts')"
 }
 
 cluster_is_set_up() {
-    install_archive desk baton && on desk 'useradd -m admin' && on admin "echo http://10.0.0.254:8000/ >slack.url; $(readme 'baton init')" &&
-        each "$hosts" set_up_node && each "$hosts" set_up_agent && on admin "$(readme 'baton setup cluster/admin')" && is_green &&
+    install_archive desk baton && on desk 'useradd -m admin' && on admin "echo http://10.0.0.254:8000/ >slack.url; $(documented 'baton init')" &&
+        each "$hosts" set_up_node && each "$hosts" set_up_agent && on admin "$(documented 'baton setup cluster/admin')" && is_green &&
         on db-1 'baton service notify --test' && messages | grep .
 }
 
@@ -389,7 +390,7 @@ broken_node_halts_the_round() {
 }
 
 step 'three hosts boot' hosts_boot
-step "the README's commands give each host a node, a notifier and an agent" cluster_is_set_up
+step "the install page's commands give each host a node, a notifier and an agent" cluster_is_set_up
 step 'each host gets the recipe, and a job that runs every minute' job_is_added
 step 'in a quiet week there is nothing to upgrade' week_is_quiet
 step "in round 1 the canary's upgrade is slow, and raises no alert" slow_upgrade_raises_no_alert
