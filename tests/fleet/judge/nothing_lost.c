@@ -117,8 +117,8 @@ static void grant_judge_retry(const struct verdict *verdict, const struct grant 
 
 /* ---- the order of hosts ---- */
 
-/* Whether only the lack of a slot has kept the host from starting, for 2 minutes or since the round began.
- * Excuse: asks-late, clone-turn. */
+/* Whether only the lack of a slot has kept the host from starting, for 2 minutes or since the round began. The
+ * host must also stay free until it has had time to ask. Excuse: asks-late, clone-turn. */
 static bool host_is_waiting(const struct history *history, const struct firing *firing, int host, int64_t at_ms)
 {
     const struct turn *turn = &firing->turns[host];
@@ -129,7 +129,7 @@ static bool host_is_waiting(const struct history *history, const struct firing *
     }
     unsigned holds = HOLDS_ALL & ~(HOLD_BIT(HOLD_PARALLEL) | HOLD_BIT(HOLD_GROUP) | HOLD_BIT(HOLD_REBOOT));
     int64_t from_ms = time_max(firing->due_ms, at_ms - GRACE_MS - firing->spec->jitter_ms);
-    return spans_cover(firing_find_free(history, firing, host, holds), from_ms, time_max(from_ms, at_ms));
+    return spans_cover(firing_find_free(history, firing, host, holds), from_ms, time_max(from_ms, at_ms) + EDGE_MS);
 }
 
 /* Checks that no waiting host had an older last start than the host of this grant. `starts_ms` has the last start of
