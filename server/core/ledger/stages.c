@@ -73,6 +73,22 @@ static const struct pool_mark *find_below(const struct lock_table *table, const 
     return NULL;
 }
 
+/* Finds a participant that has yet to report its stage for the turn's round, or returns NULL. One that has had an
+ * attempt in that round owes no further report: a second attempt ignores the stages, and may never be requested. */
+static const struct pool_mark *find_unreported(const struct lock_table *table, const struct turn *turn)
+{
+    const uint64_t epoch = job_epoch(table);
+    struct pool_cursor at = pool_seek(table, (struct pool){POOL_REPORT, own_job(table), turn->round}, 0);
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL && mark->value < epoch;) {
+        bool has_started =
+            table->numbers.rules_version >= RULES_VERSION_FINAL_REPORTS && mark->entry->attempted_s == turn->planned_s;
+        if (!has_started && is_waited_for(table, turn, mark->entry)) {
+            return mark;
+        }
+    }
+    return NULL;
+}
+
 /* Finds a participant of a lower stage that has not finished its turn, or returns NULL. Normally only the turn's own
  * round is searched. But a trigger for the remaining hosts (`baton trigger --remaining`) is not given to participants
  * that still have an open firing. These participants must still succeed before later stages start, so for this kind of
@@ -144,7 +160,7 @@ struct stage_hold stages_find_hold(const struct lock_table *table, const struct 
     if (mark != NULL) {
         return hold_by(HOLD_STAGE, mark);
     }
-    mark = find_below(table, turn, (struct pool){POOL_REPORT, job, turn->round}, job_epoch(table));
+    mark = find_unreported(table, turn);
     if (mark != NULL) {
         return hold_by(HOLD_REPORT, mark);
     }

@@ -209,6 +209,8 @@
 #define RULES_VERSION_PAUSED_HOSTS       12u
 /* Once a pause has skipped a firing, the refusal of a late request does not replace the reason `frozen`. */
 #define RULES_VERSION_KEPT_PAUSES        12u
+/* A round does not wait for a stage report of a host that has already had an attempt in it (ledger/stages.c). */
+#define RULES_VERSION_FINAL_REPORTS      12u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

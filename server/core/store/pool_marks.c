@@ -154,7 +154,7 @@ static void mark_turns(struct marking *marking)
     if (stage != STAGE_LAST) {
         mark_if(is_unfinished, marking, pool_of(POOL_UNFINISHED, job), stage);
         marking->entry->succeeded_s = is_unfinished ? newest_attempt_s(marking->draft, true) : 0;
-        marking->entry->attempted_s = marking->entry->is_drained ? newest_attempt_s(marking->draft, false) : 0;
+        marking->entry->attempted_s = newest_attempt_s(marking->draft, false);
     }
 }
 

@@ -123,7 +123,7 @@ struct pool_entry {
     /* The planned times of the participant's newest firing that succeeded, and of its newest firing with an attempt; 0
      * if there is none. Both are set only for a participant with a stage. */
     int64_t succeeded_s; /* set only if it has a mark in POOL_UNFINISHED with key 0 */
-    int64_t attempted_s; /* set only if it is drained */
+    int64_t attempted_s;
     size_t n_marks;
     struct pool_mark *marks;
     uint8_t texts[];
