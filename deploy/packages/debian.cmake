@@ -3,9 +3,16 @@ set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_DEBIAN_PACKAGE_SOURCE baton)
 set(CPACK_DEBIAN_PACKAGE_RELEASE ${BATON_PACKAGE_RELEASE})
-set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(scripts ${CMAKE_CURRENT_SOURCE_DIR}/debian)
+
+# control_file(PACKAGE NAME TEXT). Control files get their modes here, because CPack's strict permissions would make `triggers` executable.
+function(control_file package name text)
+    string(TOUPPER ${package} upper)
+    set(path ${CMAKE_CURRENT_BINARY_DIR}/${package}/${name})
+    file(WRITE ${path} "${text}\n")
+    file(CHMOD ${path} PERMISSIONS OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ)
+    set(CPACK_DEBIAN_${upper}_PACKAGE_CONTROL_EXTRA ${CPACK_DEBIAN_${upper}_PACKAGE_CONTROL_EXTRA} ${path} PARENT_SCOPE)
+endfunction()
 
 set(CPACK_DEBIAN_BATOND_PACKAGE_NAME batond)
 set(CPACK_DEBIAN_BATOND_PACKAGE_SECTION admin)
@@ -18,8 +25,7 @@ three or more nodes. Every machine may have the same timer: each asks baton
 first, and only the one that gets the lock runs.
 .
 This package has the server.")
-file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/batond/conffiles "/etc/baton/batond.env\n")
-set(CPACK_DEBIAN_BATOND_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_BINARY_DIR}/batond/conffiles)
+control_file(batond conffiles /etc/baton/batond.env)
 
 set(CPACK_DEBIAN_BATON_PACKAGE_NAME baton)
 set(CPACK_DEBIAN_BATON_PACKAGE_SECTION admin)
@@ -35,7 +41,8 @@ service knows.")
 foreach(package batond baton)
     string(TOUPPER ${package} upper)
     foreach(script postinst prerm postrm)
-        configure_file(debian/${package}.${script} ${package}/${script} COPYONLY)
+        configure_file(debian/${package}.${script} ${package}/${script} COPYONLY
+                       FILE_PERMISSIONS OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
         list(APPEND CPACK_DEBIAN_${upper}_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_BINARY_DIR}/${package}/${script})
     endforeach()
 endforeach()
@@ -46,9 +53,8 @@ set(CPACK_DEBIAN_LIBBATON0_DESCRIPTION
     "locks of batond for programs in C and C++ (shared library)
 Asks the lock service for a lock before a job, and keeps it while the job
 runs.")
-file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/libbaton0/shlibs "libbaton 0 libbaton0 (>= ${PROJECT_VERSION})\n")
-file(WRITE ${CMAKE_CURRENT_BINARY_DIR}/libbaton0/triggers "activate-noawait ldconfig\n")
-set(CPACK_DEBIAN_LIBBATON0_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_BINARY_DIR}/libbaton0/shlibs ${CMAKE_CURRENT_BINARY_DIR}/libbaton0/triggers)
+control_file(libbaton0 shlibs "libbaton 0 libbaton0 (>= ${PROJECT_VERSION})")
+control_file(libbaton0 triggers "activate-noawait ldconfig")
 
 set(CPACK_DEBIAN_LIBBATON_PACKAGE_NAME libbaton-dev)
 set(CPACK_DEBIAN_LIBBATON_PACKAGE_SECTION libdevel)
