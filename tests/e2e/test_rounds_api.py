@@ -146,9 +146,10 @@ def test_a_trigger_with_a_seen_token_opens_once_through_any_node() -> None:
         job = unique("seen")
         join(node, job, "a", "b")
         occurrence = open_round(node, job)
-        first = node.request("POST", f"/schedules/{job}/trigger", {"seen_token": 0})
+        seen = {"seen_token": int(occurrence.removeprefix("trigger-"))}
+        first = node.request("POST", f"/schedules/{job}/trigger", seen)
         equal((first.status, first.json["shares_run_with"]), (201, occurrence), "the first trigger")
-        second = node.request("POST", f"/schedules/{job}/trigger", {"seen_token": 0})
+        second = node.request("POST", f"/schedules/{job}/trigger", seen)
         equal((second.status, second.json["not_needed"], second.json["hosts"]), (200, "waiting", 2), "the second trigger")
 
 
