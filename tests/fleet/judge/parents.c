@@ -88,11 +88,33 @@ static bool job_is_yet_to_fire(const struct history *history, int index, int64_t
            job_find_spec(job, history->journal->begin_ms + 2 * GRACE_MS, at_ms) != NULL;
 }
 
-/* Whether a pause may have made the hosts give up a firing that was still waiting. Excuse: no-window. */
+/* Whether a pause of the whole job may have made a host give up its turn, because it doesn't wait for the window. */
+static bool round_is_ended_by_pause(const struct history *history, const struct firing *firing, int64_t until_ms)
+{
+    until_ms = time_min(until_ms, firing->closes_ms);
+    if (!spans_touch(history->jobs[firing->job].paused.possibly, firing->due_ms, until_ms)) {
+        return false;
+    }
+    for (int i = 0; i < MACHINES_MAX; i++) {
+        if (firing->turns[i].is_possible && firing->turns[i].attempts == 0 &&
+            turn_is_left_out_by(history, firing, i, HOLD_PAUSE, until_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether a pause may have made the hosts give up a firing that was still waiting.
+ * Excuse: no-window, parent-in-pause. */
 static bool firing_is_ended_by_pause(const struct history *history, const struct firing *firing, int64_t until_ms)
 {
-    if (spec_waits_for_window(firing->spec) || firing->spec->is_rolling || firing->id.trigger != 0 ||
-        firing_count_attempts(firing) > 0) {
+    if (spec_waits_for_window(firing->spec) || firing->id.trigger != 0) {
+        return false;
+    }
+    if (firing->spec->is_rolling) {
+        return round_is_ended_by_pause(history, firing, until_ms);
+    }
+    if (firing_count_attempts(firing) > 0) {
         return false;
     }
     until_ms = time_min(time_min(until_ms, firing->closes_ms), turn_find_chance(history, firing, 0, false).at_ms);

@@ -40,7 +40,7 @@ static struct firing *turn_find_partner(const struct job *job, struct firing *tr
 {
     for (struct firing *other = trigger; other > job->firings;) {
         const struct turn *turn = &(--other)->turns[index];
-        const int64_t end_ms = time_min(turn_find_end(other, index), turn->cancelled_ms);
+        const int64_t end_ms = time_min(turn_find_end(other, index), time_min(turn->cancelled_ms, turn->shared_ms));
         if (turn->is_possible && other->rerun_ms == 0 && end_ms > advised_ms + EDGE_MS) {
             return other;
         }
