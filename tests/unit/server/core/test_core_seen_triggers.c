@@ -152,8 +152,9 @@ static void a_late_success_ends_the_unconfirmed_grant_of_the_other_firing(void *
     firings_tick_at(&f, 100);
     uint64_t token = firings_grant(&f, (struct firing_ask){.is_provisional = true});
     expect_code(firings_report(&f, lost, RUN_SUCCEEDED, (struct run_report){0}), OUTCOME_LOCK_LOST);
-    expect_code(fixture_apply(&f, &(struct command){COMMAND_RENEW, .renew = {slice_of("job"), token}}),
-                OUTCOME_LOCK_LOST);
+    expect_code(
+        fixture_apply(&f, &(struct command){COMMAND_RENEW, .renew = {.schedule_id = slice_of("job"), .token = token}}),
+        OUTCOME_LOCK_LOST);
     expect_ledger(&f, "5! succeeded, 0 succeeded");
     fixture_close(&f);
 }
