@@ -9606,9 +9606,6 @@ components:
           description: 'In a grant: Only for a trigger that runs an earlier firing again. That firing''s planned instant.'
           type: string
           format: date-time
-        shares_run_with:
-          description: 'In a grant: Only for a trigger with `seen_token` that found a firing open. That firing''s occurrence.'
-          type: string
         type:
           description: 'In an error: `urn:baton:problem:`, followed by the code.'
           type: string
@@ -11278,9 +11275,6 @@ components:
           description: Only for a trigger that runs an earlier firing again. That firing's planned instant.
           type: string
           format: date-time
-        shares_run_with:
-          description: Only for a trigger with `seen_token` that found a firing open. That firing's occurrence.
-          type: string
     GrantEvent:
       description: A lock was granted or renewed.
       title: GrantEvent

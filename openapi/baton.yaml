@@ -6055,7 +6055,6 @@ components:
           description: Only for a trigger. The time of the firing that it repeats (`rerun_of`), or else when it was triggered.
           $ref: "#/components/schemas/Instant"
         rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}
-        shares_run_with: {$ref: "#/components/schemas/Firing/properties/shares_run_with"}
     ListedLock:
       description: A grant as shown to other clients.
       type: object

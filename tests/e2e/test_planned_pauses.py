@@ -3,7 +3,7 @@
 import re
 import time
 
-from harness import equal, unique
+from harness import equal, unique, wait_for
 from ledger import name
 from program import REFUSED, USAGE, Client, columns_of
 from test_client_verbs import has, says
@@ -28,6 +28,16 @@ def test_a_pause_of_one_host_is_planned_listed_and_cancelled() -> None:
     equal(done(node.request("GET", f"/status/{job}")).get("planned_pauses"), None, "status after the cancellation")
     actions = done(node.request("GET", f"/actions?schedule={job}"))["actions"]
     equal([one["action"] for one in actions if one.get("starts_at") == START], ["pause_planned", "pause_cancelled"], "actions")
+
+
+def test_a_pause_lists_the_plan_that_has_begun_during_it() -> None:
+    node, job = both()[1], unique("overlaid")
+    done(node.request("PUT", f"/freezes/{job}", {"actor": "ann", "reason": "repair", "ttl_ms": 7200000}))
+    plan = {"actor": "bob", "reason": "audit", "ttl_ms": 3600000, "starts_at": name(time.time() + 5)}
+    done(node.request("PUT", f"/freezes/{job}", plan))
+    (begun,) = wait_for(lambda: done(node.request("GET", f"/freezes/{job}")).get("begun_plans"), "the plan has begun")
+    equal((begun["scope"], begun["actor"], begun["reason"]), (job, "bob", "audit"), "the plan")
+    done(node.request("DELETE", f"/freezes/{job}"))
 
 
 def test_the_list_of_plans_has_pages_earliest_first_and_omits_those_that_have_begun() -> None:

@@ -9,7 +9,7 @@ from test_constraints_api import TODAY, ask, blocked, join
 from test_contract import both, problem
 from test_fleetlock import LOCK, error
 from test_fleetlock import ask as ask_fleetlock
-from test_host_api import beat, done
+from test_host_api import beat, declare, done
 from test_tokens import Guarded, TokenFile, bearer
 
 
@@ -151,6 +151,22 @@ def test_a_trigger_with_a_seen_token_opens_once_through_any_node() -> None:
         equal((first.status, first.json["shares_run_with"]), (201, occurrence), "the first trigger")
         second = node.request("POST", f"/schedules/{job}/trigger", seen)
         equal((second.status, second.json["not_needed"], second.json["hosts"]), (200, "waiting", 2), "the second trigger")
+
+
+def test_a_shared_run_is_named_wherever_its_trigger_is_shown() -> None:
+    node, job = both()[0], unique("shared")
+    declare(node, job)
+    waiting = open_round(node, job)
+    with Reader(node, f"prefix={job}&types=triggered,failed") as reader:
+        seen = {"seen_token": int(waiting.removeprefix("trigger-"))}
+        shown = [done(node.request("POST", f"/schedules/{job}/trigger", seen))]
+        occurrence = shown[0]["occurrence"]
+        shown += done(beat(node, unique("host"), jobs=[job]))["triggers"]
+        lock = granted(node.acquire(job, occurrence=occurrence))
+        done(release(node, lock, exit_code=3))
+        shown += [event.data for event in reader.wait_kind("triggered", "failed")]
+    shown += done(node.request("GET", f"/status/{job}"))["recent"]
+    equal([one["shares_run_with"] for one in shown if one["occurrence"] == occurrence], [waiting] * 5, "the shared run")
 
 
 def test_a_round_goes_on_without_a_host_and_is_completed_by_a_trigger() -> None:
