@@ -165,6 +165,15 @@ def test_a_daemon_lives_on_unless_another_try_can_follow() -> None:
                 wait_for((home / "printed").exists, "the daemon can still print")
 
 
+@marks.root
+def test_a_daemon_lives_on_if_the_session_began_outside_the_pid_namespace() -> None:
+    """Such a session has the id 0, as for a command that `nsenter` runs in a container."""
+    with open_directory() as home:
+        run = [harness.BATON, "run", unique("inside"), "--ttl", "1m", "--", "sh", "-c", f"setsid -f sh -c 'echo $$ >pid; exec sleep 60'; {GATE} pid"]
+        line = ["unshare", "--pid", "--fork", "--mount-proc", "sh", "-c", '"$@" && grep -q "^State:.[RS]" "/proc/$(cat pid)/status"', "sh", *run]
+        equal(subprocess.run(line, cwd=home, env=environment(service()), timeout=30, check=False).returncode, 0, "the daemon is alive")
+
+
 def test_a_daemon_holds_only_the_stream_that_it_has_open() -> None:
     with open_directory() as home:
         script = f"setsid -f {GATE} go >/dev/null; echo done"

@@ -37,7 +37,6 @@ struct guard {
     int signals;
     int timer;
     pid_t outer;
-    pid_t session; /* inner guard: the session in which the command started */
     bool caller_died;
     bool inner_died;
     uint64_t alarmed_ns; /* outer guard: when it noticed a stop request or the caller's death; 0: not yet */
@@ -93,7 +92,7 @@ uint64_t guard_kill_below(struct guard_ending *ending, struct guard_shared *shar
         uint64_t deadline = atomic_load(&shared->deadline_ns);
         ending->give_up_ns = later(deadline > now ? deadline : now, GIVE_UP_MS);
     }
-    if (tree->session == 0) { /* the cgroup also contains the daemons */
+    if (!tree->spares_daemons) { /* the cgroup also contains the daemons */
         cgroup_kill(cgroup);
     }
     unsigned lived = tree_kill(tree, root);
@@ -254,7 +253,7 @@ static bool inner_awaits_work(const struct guard *guard)
 /* Ends the job, and leaves its remaining processes running. */
 static _Noreturn void inner_keep(struct guard *guard)
 {
-    guard->setup->tree.session = 0;
+    guard->setup->tree.spares_daemons = false;
     atomic_store(&guard->shared->kept, tree_count(&guard->setup->tree, getpid()));
     cgroup_dissolve(&guard->setup->cgroup);
     guard_end(guard);
@@ -264,7 +263,7 @@ static _Noreturn void inner_keep(struct guard *guard)
 static void inner_note_work(struct guard *guard, uint64_t now)
 {
     struct guard_shared *shared = guard->shared;
-    bool has_work = tree_name_work(&guard->setup->tree, guard->session, shared->work, sizeof shared->work);
+    bool has_work = tree_name_work(&guard->setup->tree, shared->work, sizeof shared->work);
     if (has_work || atomic_load(&shared->has_work)) {
         atomic_store(&shared->worked_ns, now);
     }
@@ -330,12 +329,12 @@ static void inner_stop_session(struct guard *guard)
 {
     struct tree *tree = &guard->setup->tree;
     unsigned all = tree_count(tree, getpid());
-    tree->session = guard->session;
+    tree->spares_daemons = true;
     unsigned count = tree_count(tree, getpid());
     tree_signal(tree, guard->setup->options.stop_signal);
     if (!inner_awaits_work(guard)) { /* after a wait, only `sleep` is left, which is not worth a message */
         atomic_store(&guard->shared->left_behind, count);
-        tree->session = count < all ? guard->session : 0; /* without daemons, the cgroup can help to kill */
+        tree->spares_daemons = count < all; /* without daemons, the cgroup can help to kill */
     }
 }
 
@@ -355,7 +354,7 @@ static uint64_t inner_clear_session(struct guard *guard, uint64_t now, uint64_t 
         inner_keep(guard); /* another user's `sleep` may stay */
     }
     /* Background work must not outlive the lock, and only the cgroup may still kill it, along with the daemons. */
-    setup->tree.session = 0;
+    setup->tree.spares_daemons = false;
     guard->ending = (struct guard_ending){0};
     return now;
 }
@@ -403,7 +402,7 @@ static uint64_t inner_step(struct guard *guard, uint64_t now)
     uint64_t last_ns = guard_earlier(atomic_load(&shared->deadline_ns), guard->setup->options.reap_ms);
     uint64_t kill_ns = MIN(later(guard->stopped_ns, guard->setup->options.kill_after_ms), last_ns);
     kill_ns = atomic_load(&shared->stops) < 2 ? kill_ns : now;
-    if (guard->setup->tree.session != 0) {
+    if (guard->setup->tree.spares_daemons) {
         return inner_clear_session(guard, now, kill_ns);
     }
     return now < kill_ns ? kill_ns : guard_kill(guard);
@@ -412,7 +411,7 @@ static uint64_t inner_step(struct guard *guard, uint64_t now)
 static _Noreturn void inner_run(struct guard_setup *setup, pid_t outer)
 {
     struct guard guard = {.setup = setup, .shared = setup->shared, .socket = setup->inner_socket, .outer = outer};
-    guard.session = getsid(0);
+    setup->tree.session = getsid(0);
     (void)prctl(PR_SET_CHILD_SUBREAPER, 1);
     /* If the outer guard dies, SIGHUP merely wakes this guard. `inner_reason` detects the death with getppid(). */
     (void)prctl(PR_SET_PDEATHSIG, SIGHUP);

@@ -216,7 +216,7 @@ bool tree_is_exiting(pid_t pid)
 pid_t tree_group_of(pid_t pid)
 {
     struct process_stat stat = stat_by_number(pid);
-    return has_ended(&stat) ? 0 : (pid_t)stat.group;
+    return has_ended(&stat) ? -1 : (pid_t)stat.group;
 }
 
 pid_t tree_parent_of(pid_t pid, char name[TREE_NAME_BYTES])
@@ -290,7 +290,7 @@ static void look_place(const struct tree_look *look, pid_t root, struct tree_pro
  * still counts as inside, or it would stay suspended forever. */
 static bool is_spared(const struct tree *tree, const struct tree_process *process)
 {
-    if (tree->session == 0 || process->session == tree->session) {
+    if (!tree->spares_daemons || process->session == tree->session) {
         return false;
     }
     const struct tree_process *known = look_find(&tree->before, process->pid);
@@ -316,7 +316,7 @@ unsigned tree_count(struct tree *tree, pid_t root)
     return below;
 }
 
-bool tree_name_work(const struct tree *tree, pid_t session, char *names, size_t size)
+bool tree_name_work(const struct tree *tree, char *names, size_t size)
 {
     bool any = false;
     char *end = names;
@@ -325,7 +325,7 @@ bool tree_name_work(const struct tree *tree, pid_t session, char *names, size_t 
             continue;
         }
         struct process_stat stat = stat_by_number(tree->now.processes[i].pid);
-        if (!is_ending(&stat) && stat.session == session && strcmp(stat.name, "sleep") != 0) {
+        if (!is_ending(&stat) && stat.session == tree->session && strcmp(stat.name, "sleep") != 0) {
             for (char *at = stat.name; *at != 0; at++) {
                 *at = (unsigned char)*at < ' ' ? '?' : *at;
             }

@@ -31,7 +31,9 @@ struct tree {
     struct tree_look now;
     struct tree_look before;
     unsigned foreign; /* set by `tree_kill`: how many of the live descendants it had no permission to kill */
-    pid_t session;    /* if not 0, descendants in other sessions are neither counted, signalled nor killed */
+    /* The session in which the command started. Its id is 0 if its leader is outside this PID namespace. */
+    pid_t session;
+    bool spares_daemons; /* descendants in other sessions are neither counted, signalled nor killed */
 };
 
 bool tree_open(struct tree *tree); /* on failure, returns false with errno set (no memory, or no /proc) */
@@ -44,15 +46,16 @@ unsigned tree_count(struct tree *tree, pid_t root);
  * suspended. */
 void tree_signal(const struct tree *tree, int number);
 
-/* Returns whether any descendant that the last `tree_count` found is in `session`, and is not named `sleep`. If so,
- * writes their command names to `names`, separated by commas, and as many as fit into `size` bytes. Otherwise `names`
- * is unchanged. */
-bool tree_name_work(const struct tree *tree, pid_t session, char *names, size_t size);
+/* Returns whether any descendant that the last `tree_count` found is in `tree->session`, and is not named `sleep`. If
+ * so, writes their command names to `names`, separated by commas, and as many as fit into `size` bytes. Otherwise
+ * `names` is unchanged. */
+bool tree_name_work(const struct tree *tree, char *names, size_t size);
 
 /* Returns whether the process is exiting or has exited, but has not been reaped yet. */
 bool tree_is_exiting(pid_t pid);
 
-/* Returns the process group of `pid`, or 0 if the process has ended. */
+/* Returns the process group of `pid`, or -1 if the process has ended. The result is 0 if the group's leader is outside
+ * this PID namespace. */
 pid_t tree_group_of(pid_t pid);
 
 enum { TREE_NAME_BYTES = 16 };

@@ -249,11 +249,11 @@ static bool has_entry(pid_t pid, const char *name, const char *text, bool is_par
 static void inspect_process(void *context, int pid)
 {
     struct search *search = context;
-    pid_t group = search->is_found ? 0 : tree_group_of(pid);
-    if (group != 0) {
+    pid_t group = search->is_found ? -1 : tree_group_of(pid);
+    if (group >= 0) {
+        bool is_in_group = group != 0 && (group == search->group || group == search->command_group);
         search->is_found =
-            group == search->group || group == search->command_group ||
-            has_entry(pid, "cgroup", search->cgroup, true) ||
+            is_in_group || has_entry(pid, "cgroup", search->cgroup, true) ||
             (has_entry(pid, "environ", search->token, false) && has_entry(pid, "environ", search->schedule, false));
     }
 }

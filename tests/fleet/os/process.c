@@ -386,7 +386,7 @@ bool os_tree_each_process(void (*each)(void *context, int pid), void *context)
 
 pid_t os_tree_group_of(pid_t pid)
 {
-    return process_find(os.process->machine, pid) != NULL ? pid : 0;
+    return process_find(os.process->machine, pid) != NULL ? pid : -1;
 }
 
 pid_t os_tree_parent_of(pid_t pid, char name[TREE_NAME_BYTES])

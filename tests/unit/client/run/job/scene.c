@@ -128,7 +128,7 @@ static int state_of(pid_t pid)
 void scene_wait_dead(pid_t pid)
 {
     uint64_t until = scene_now_ms() + PATIENCE_MS;
-    while (tree_group_of(pid) != 0) {
+    while (tree_group_of(pid) >= 0) {
         assert_true(scene_now_ms() < until);
     }
 }
