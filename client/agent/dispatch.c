@@ -264,6 +264,9 @@ void dispatch_plan(struct agent *agent)
         int64_t dealt_to_s = job_state->dealt_to_s;
         for (struct job_state_miss miss; job_state_advance(job_state, &agent->now, &miss);) {
             firing_log_miss(agent, job_state, &miss);
+            if (miss.reason == SKIP_MISSED) { /* the firing may still wait for a host, which only the ledger shows */
+                sync_reread(agent->sync, job_state->schedule);
+            }
         }
         if (job_state->dealt_to_s != dealt_to_s && job_state->job->legacy_id != NULL) {
             /* The job is a crontab line that may have to run under the id that older releases gave it (legacy_ids.c).

@@ -313,20 +313,17 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
     int64_t planned_s = job_state->next_s;
     struct pending pending = pending_planned(job_state, planned_s, 0);
     int64_t first_s = first_worth_asking(job_state, now);
-    if (first_s != planned_s) {
-        plan_after(job_state, first_s - 1);
-        job_state->dealt_from_s = job_state->dealt_to_s = 0;
+    int64_t late_ms = plan_ms(job_state, now) - MAX(planned_s * SECOND_MS, job_state->excused_ms);
+    if (first_s != planned_s || (late_ms > on_time_ms(job_state->job) && !config_job_catches_up(job_state->job))) {
+        plan_after(job_state, MAX(first_s - 1, planned_s));
+        job_state->dealt_from_s = job_state->dealt_to_s = 0; /* so that `job_state_resume` may still take it up */
         return drop(job_state, planned_s, SKIP_MISSED,
-                    first_s == pending.ends_s ? "" : ", and the firings that followed it", miss);
+                    first_s > pending.ends_s ? ", and the firings that followed it" : "", miss);
     }
     bool follows = job_state->dealt_to_s != 0 && planned_s > job_state->dealt_to_s;
     job_state->dealt_from_s = follows ? job_state->dealt_from_s : planned_s;
     job_state->dealt_to_s = planned_s;
     plan_after(job_state, planned_s);
-    int64_t late_ms = plan_ms(job_state, now) - MAX(planned_s * SECOND_MS, job_state->excused_ms);
-    if (late_ms > on_time_ms(job_state->job) && !config_job_catches_up(job_state->job)) {
-        return drop(job_state, planned_s, SKIP_MISSED, "", miss);
-    }
     if (job_state_find(job_state, pending.firing.name) != NULL) {
         return false;
     }

@@ -43,11 +43,12 @@ static bool take_over(struct sync *sync)
     struct baton *client = sync->next_client;
     json_t *timetables = sync->next_timetables;
     json_t *doubted = sync->next_doubted;
+    json_t *missed = sync->next_missed;
     json_t *results = sync->next_results;
     bool is_closing = sync->is_closing;
     sync->listing = sync->next_listing;
     sync->next_client = NULL;
-    sync->next_timetables = sync->next_doubted = sync->next_results = NULL;
+    sync->next_timetables = sync->next_doubted = sync->next_missed = sync->next_results = NULL;
     (void)pthread_mutex_unlock(&sync->mutex);
     if (client != NULL) {
         reconfigure(sync, client, timetables);
@@ -57,6 +58,8 @@ static bool take_over(struct sync *sync)
         declarations_reconcile(sync, doubted);
     }
     json_decref(doubted);
+    declarations_reread(sync, missed);
+    json_decref(missed);
     if (results != NULL) {
         (void)json_array_extend(sync->results, results);
         json_decref(results);
@@ -114,6 +117,7 @@ static void sync_free(struct sync *sync)
     json_decref(sync->timetables);
     json_decref(sync->next_timetables);
     json_decref(sync->next_doubted);
+    json_decref(sync->next_missed);
     (void)close(sync->wake);
     (void)close(sync->notices[1]);
     json_decref(sync->saved);
@@ -206,13 +210,24 @@ void sync_amend_heartbeat(struct sync *sync, json_t *fields)
     heartbeat_amend(sync->heartbeat, fields);
 }
 
-void sync_reconcile(struct sync *sync, const char *schedule)
+/* Appends `item` to one of the arrays that the loop hands to the sync thread, which takes ownership of it. */
+static void queue(struct sync *sync, json_t **array, json_t *item)
 {
     (void)pthread_mutex_lock(&sync->mutex);
-    sync->next_doubted = sync->next_doubted != NULL ? sync->next_doubted : json_array();
-    (void)json_array_append_new(sync->next_doubted, json_string(schedule));
+    *array = *array != NULL ? *array : json_array();
+    (void)json_array_append_new(*array, item);
     (void)pthread_mutex_unlock(&sync->mutex);
     (void)eventfd_write(sync->wake, 1);
+}
+
+void sync_reconcile(struct sync *sync, const char *schedule)
+{
+    queue(sync, &sync->next_doubted, json_string(schedule));
+}
+
+void sync_reread(struct sync *sync, const char *schedule)
+{
+    queue(sync, &sync->next_missed, json_string(schedule));
 }
 
 void sync_close(struct sync *sync)
@@ -235,24 +250,15 @@ void sync_find_orphans(struct sync *sync)
     (void)eventfd_write(sync->wake, 1);
 }
 
-static void queue_result(struct sync *sync, json_t *result)
-{
-    (void)pthread_mutex_lock(&sync->mutex);
-    sync->next_results = sync->next_results != NULL ? sync->next_results : json_array();
-    (void)json_array_append_new(sync->next_results, result);
-    (void)pthread_mutex_unlock(&sync->mutex);
-    (void)eventfd_write(sync->wake, 1);
-}
-
 void sync_report_success(struct sync *sync, const char *schedule, const char *holder, uint64_t token, int exit_code)
 {
-    queue_result(sync, json_pack("[s, s, I, i]", schedule, holder, (json_int_t)token, exit_code));
+    queue(sync, &sync->next_results, json_pack("[s, s, I, i]", schedule, holder, (json_int_t)token, exit_code));
 }
 
 void sync_report_failed_start(struct sync *sync, const char *schedule, const char *holder, uint64_t token,
                               const char *message)
 {
-    queue_result(sync, json_pack("[s, s, I, s]", schedule, holder, (json_int_t)token, message));
+    queue(sync, &sync->next_results, json_pack("[s, s, I, s]", schedule, holder, (json_int_t)token, message));
 }
 
 json_t *sync_take_turn(struct sync *sync, const char *record)

@@ -38,7 +38,7 @@ struct declarations {
     struct agenda due;         /* when to send each declaration */
     struct agenda rereads_due; /* when to read each ledger again; never unless the schedule is in `incomplete` */
     json_t *resumed;           /* the set of schedules whose ledger was read */
-    json_t *incomplete;        /* those whose ledger lacked due firings; maps each to the time of that read, in s */
+    json_t *incomplete;        /* those to read again; maps each to the time, in s, up to which firings are needed */
     json_t *withdrawals;       /* timetables to withdraw: an array of [holder, schedule] */
     json_t *legacy;            /* maps each legacy id to its `legacy` object (see sync_configure) */
     bool needs_lookup;         /* the legacy ids must be looked up before anything is declared or withdrawn */
@@ -86,11 +86,12 @@ struct sync {
     json_t *saved;         /* the state file's content at the start, or NULL; the loop reads it too */
     uint32_t machine_hash; /* from orphans_hash_machine; the loop reads it too */
 
-    pthread_mutex_t mutex; /* guards the next seven members, and the replacement of `client` */
+    pthread_mutex_t mutex; /* guards the next eight members, and the replacement of `client` */
     struct baton *next_client;
     json_t *next_timetables;
     struct listing next_listing;
     json_t *next_doubted; /* the schedules passed to sync_reconcile: an array, or NULL */
+    json_t *next_missed;  /* likewise, those passed to sync_reread */
     json_t *next_results; /* [[schedule, holder, token, exit code of a success or cause of a failed start]] */
     json_t *turns;        /* for sync_take_turn: maps a record's name to [schedule, token, turn] */
     bool is_closing;
@@ -128,6 +129,7 @@ void declarations_open(struct sync *sync);
 void declarations_replace(struct sync *sync, const char *holder, json_t *timetables);
 void declarations_doubt(struct sync *sync); /* the next withdrawals are sent a second time */
 void declarations_reconcile(struct sync *sync, const json_t *schedules);
+void declarations_reread(struct sync *sync, const json_t *schedules); /* NULL: none */
 void declarations_repeat(struct sync *sync); /* declares all timetables again, without "replace": false */
 /* Declares all timetables again. Those that the service has already accepted are sent with "replace": false, so they
  * normally replace a different definition only if no declarer has that definition any more (see `timetable_judge` in

@@ -167,6 +167,20 @@ SCENARIO(a_host_that_was_off_ignores_a_firing_that_a_pause_has_skipped)
     expect_no_runs();
 }
 
+SCENARIO(a_host_that_was_suspended_catches_up_as_after_a_restart)
+{
+    agent_start("a", "jobs: [{job: backup, " NIGHTLY ", window: 1h, shell: work 1m},"
+                     "       {job: unasked, " NIGHTLY ", window: 1h, shell: work 1m}]");
+    agent_start("b", BACKUP(NIGHTLY ", window: 1h"));
+    baton_ok("drain b --reason test");
+    advance_to("02:59");
+    machine_freeze(host("a"), true);
+    advance_to("03:20");
+    machine_freeze(host("a"), false);
+    advance_to("03:30");
+    expect_runs("backup 03:00 on a at 03:20..03:20:10");
+}
+
 SCENARIO(a_turn_whose_request_was_rejected_is_asked_for_again_after_the_repair)
 {
     struct agent *a = agent_start("a", PATCH("window: 1h, ttl: 20s, margin: 1s"));
