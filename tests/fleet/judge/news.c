@@ -199,8 +199,27 @@ static const char *probe_find_new_code(const struct probe *probe, const char *ty
     return NULL;
 }
 
+/* Whether the last message up to `at_ms` about this fault of the owner has announced it. */
+static bool fault_is_announced(const struct history *history, const char *type, struct problem_name name, int64_t at_ms)
+{
+    bool is_announced = false;
+    for (size_t i = 0; i < history->journal->entry_count && history->journal->entries[i].at_ms <= at_ms; i++) {
+        const struct journal_entry *entry = &history->journal->entries[i];
+        for (size_t k = 0; entry->kind == ENTRY_MESSAGE && k < entry->message->change_count; k++) {
+            const struct change *change = &entry->message->changes[k];
+            struct problem_name other = change_name_problem(change);
+            if (change_has_type(change, type) && strcmp(other.owner, name.owner) == 0 && other.code != NULL &&
+                strcmp(other.code, name.code) == 0) {
+                is_announced = change_is_problem(change);
+            }
+        }
+    }
+    return is_announced;
+}
+
 /* Whether every probe of the span, and the next one, shows the problem. A fault that another fault replaces counts as
- * continuing. */
+ * continuing. If the other fault had already been announced when the span began, it is an older one that the first had
+ * only hidden. Excuse: older-fault. */
 static bool problem_is_shown_throughout(const struct history *history, const struct change *change, struct span span)
 {
     struct problem_name name = change_name_problem(change);
@@ -219,7 +238,7 @@ static bool problem_is_shown_throughout(const struct history *history, const str
         seen_ms = probe->at_ms;
         if (!probe_shows(probe, change->type, name.owner, name.code)) {
             name.code = is_fault && i > first ? probe_find_new_code(probe, change->type, name.owner) : NULL;
-            if (name.code == NULL) {
+            if (name.code == NULL || fault_is_announced(history, change->type, name, span.from_ms)) {
                 return false;
             }
         }

@@ -1474,6 +1474,18 @@ static void worse_problem_is_called_recovery(struct builder *builder, bool is_br
     add_message_about(builder, 101, "cluster", "n1/certificate_expiring", "ok");
 }
 
+static void older_fault_shows_again(struct builder *builder, bool is_broken)
+{
+    add_message_about(builder, 50, "cluster", "n1/storage_full", "degraded");
+    if (is_broken) {
+        add_message_about(builder, 55, "cluster", "n1/storage_full", "ok");
+    }
+    add_message_about(builder, 61, "cluster", "n1/certificate_expiring", "degraded");
+    add_node_probes(builder, 61, 100, "n1", "certificate_expiring");
+    add_node_probes(builder, 100, 120, "n1", "storage_full");
+    add_message_about(builder, 101, "cluster", "n1/certificate_expiring", "ok");
+}
+
 /* ---- the cases ---- */
 
 struct test_case {
@@ -1657,6 +1669,7 @@ static const struct test_case cases[] = {
     CASE(host_outage_is_repeated, "6.problem-repeated", "host"),
     CASE(failing_job_is_said_to_recover, "6.false-recovery", "job"),
     CASE(worse_problem_is_called_recovery, "6.false-recovery", "cluster"),
+    CASE(older_fault_shows_again, "6.false-recovery", "cluster"),
 };
 
 enum { CASE_COUNT = sizeof cases / sizeof *cases };
