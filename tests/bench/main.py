@@ -15,6 +15,7 @@ import agent
 import agent_size
 import compare
 import counts
+import cron_jobs
 import growth
 import harness
 import host_report
@@ -35,7 +36,7 @@ import views
 import worst_requests
 
 PARTS = ("compare", "growth", "memory", "renewals", "stalls", "timetables", "worst-requests", "profile", "agent-starts", "agent-skips", "agent-skips-10x",
-         "agent-size", "run-skips", "idle-agents", "status", "many-ids", "job-output", "rolling", "report", "views", "package-calls", *storm.SCENES)
+         "agent-size", "run-skips", "cron-jobs", "idle-agents", "status", "many-ids", "job-output", "rolling", "report", "views", "package-calls", *storm.SCENES)
 
 
 def parse():
@@ -47,9 +48,9 @@ def parse():
     parser.add_argument("--rounds", type=int, default=5, help="default: 5")
     parser.add_argument("--seconds", type=float, help="of each load in each round; default: 2, or 0.6 with closed-loop")
     parser.add_argument("--against", metavar="BATOND", type=os.path.abspath, help="another build takes part, as `baton before`")
-    parser.add_argument("--against-baton", metavar="BATON", type=os.path.abspath, help="the same for the client in agent-starts, agent-size, run-skips, many-ids and views")
+    parser.add_argument("--against-baton", metavar="BATON", type=os.path.abspath, help="the same for the client in agent-starts, agent-size, run-skips, cron-jobs, many-ids and views")
     parser.add_argument("--against-packages", metavar="CHECKOUT", type=os.path.abspath, action="append", default=[],
-                        help="the same for the language packages in package-calls; may be repeated")  # fmt: skip
+                        help="the same for the language packages in package-calls, and guard.sh in cron-jobs; may be repeated")  # fmt: skip
     parser.add_argument("--no-peers", action="store_true", help="without etcd, ZooKeeper and Redis")
     options = parser.parse_args()
     if options.seconds is None:
@@ -100,6 +101,7 @@ def main():
         "package-calls": lambda: package_calls.measure(options.rounds, options.against_packages),
         "views": lambda: views.measure(options.rounds, options.against, options.against_baton),
         "run-skips": lambda: skips.measure(options.rounds, options.against_baton),
+        "cron-jobs": lambda: cron_jobs.measure(options.rounds, options.against, options.against_baton, options.against_packages),
         **{scene: functools.partial(storm.measure, scene, options.rounds, not options.no_peers, options.against) for scene in storm.SCENES},
     }
     results = {"run": describe(options)}

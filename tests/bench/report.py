@@ -162,12 +162,17 @@ def of_views(results: dict[str, dict[str, list[float]]]) -> Iterator[str]:
                 ([case, *map(spread, figures.values())] for case, figures in results.items()))  # fmt: skip
 
 
+def of_cron_jobs(results: dict[str, dict[str, list[float]]]) -> Iterator[str]:
+    yield table("One step of a job with a timetable", ["", "elapsed ms", "CPU of all nodes, ms", "CPU of the command, ms"],
+                ([case, *map(spread, figures.values())] for case, figures in results.items()))  # fmt: skip
+
+
 def text(results):
     parts = {"compare": of_comparison, "closed-loop": of_closed_loop, "growth": of_growth, "memory": of_memory, "renewals": of_renewals,
              "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips, "job-output": of_job_output,
              "agent-skips-10x": of_agent_skips, "worst-requests": of_worst_requests, "package-calls": of_package_calls,
              "idle-agents": of_idle_agents, "status": of_status, "many-ids": of_many_ids, "rolling": of_rolling, "report": of_host_report,
-             "views": of_views, "agent-size": of_agent_size,
+             "views": of_views, "agent-size": of_agent_size, "cron-jobs": of_cron_jobs,
              "stalls": of_stalls, "timetables": of_stalls, "profile": of_profile, **dict.fromkeys(storm.SCENES, of_storm)}  # fmt: skip
     head = "# Benchmark results\n\n" + "".join(f"- {name}: {value}\n" for name, value in results["run"].items())
     head += "\nThree numbers are the least, the median and the most of the rounds. CPU and flushes are those for one request.\n"

@@ -16,7 +16,7 @@ import shutil
 import subprocess
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
 import harness
 import systems
@@ -25,7 +25,10 @@ from systems import Server
 from test_tls import Authority
 
 # name: (hosts, TLS, the most rounds that fit into two minutes on two cores)
-SCENES = {"tls-storm": (1000, True, 10), "tls-storm-10x": (10000, True, 1), "storm": (10000, False, 20), "storm-10x": (100000, False, 2)}
+SCENES = {"tls-storm": (1000, True, 10), "tls-storm-10x": (10000, True, 1), "storm": (10000, False, 20), "storm-10x": (100000, False, 2),
+          "cron-storm": (10000, False, 20), "mixed-cron-storm": (10000, False, 20)}  # fmt: skip
+# The hosts of a job declare these in turns.
+CRONS = {"cron-storm": ["0 3 * * *"], "mixed-cron-storm": ["0 3 * * *", "30 3 * * *"]}
 SCHEDULES = 10
 RENEWERS = 4  # connections to each node
 RENEWALS_PER_S = 5  # on each: seldom enough that a renewal within the goal does not delay the next
@@ -101,7 +104,9 @@ def renew_until(node: Node, ready: threading.Barrier, done: threading.Event) -> 
 
 
 class Baton(Target):
-    def __init__(self, authority: Authority | None, flags: list[str], program: str | None = None) -> None:
+    def __init__(self, authority: Authority | None, flags: list[str], program: str | None = None, crons: Sequence[str] = ()) -> None:
+        self.crons = crons
+        self.may_reject = len(crons) > 1 and program is not None  # 1.1.0 gives a few such hosts a 503
         self.cluster = Cluster(default_timing=True, flags=flags)
         for node in self.cluster.nodes:
             node.binary = program
@@ -109,6 +114,13 @@ class Baton(Target):
             authority.guard(self.cluster)
         nodes = self.cluster.start().nodes
         super().__init__([node.http_port for node in nodes], [node.process.pid for node in nodes], authority is not None)
+
+    def request(self, schedule: str, host: str) -> str:
+        if not self.crons:
+            return super().request(schedule, host)
+        cron = self.crons[int(host.removeprefix("host-")) // SCHEDULES % len(self.crons)]
+        body = {"holder": host, "ttl_ms": TTL_MS, "timetable": {"cron": cron, "timezone": "Europe/Berlin"}}
+        return post(f"/locks/{schedule}", body, f"Idempotency-Key: {host}.{schedule}\r\n")
 
     @contextlib.contextmanager
     def renewing(self, figures: Figures) -> Iterator[None]:
@@ -203,10 +215,11 @@ def measure(scene: str, rounds: int, with_peers: bool, against: str | None) -> d
     check(most_files >= 16384, "a storm needs 16,384 open files: raise ulimit -Hn")
     resource.setrlimit(resource.RLIMIT_NOFILE, (most_files, most_files))
     flags = HANDSHAKE_TIMEOUT if scene == "tls-storm-10x" else []
-    targets: dict[str, Target] = {"baton": Baton(Authority() if is_tls else None, flags)}
+    crons = CRONS.get(scene, [])
+    targets: dict[str, Target] = {"baton": Baton(Authority() if is_tls else None, flags, crons=crons)}
     if against is not None:
-        targets["baton before"] = Baton(Authority() if is_tls else None, flags, against)
-    if with_peers:
+        targets["baton before"] = Baton(Authority() if is_tls else None, flags, against, crons)
+    if with_peers and not crons:
         targets |= start_peers(Authority() if is_tls else None)
     measured: dict[str, dict[str, list[float]]] = {name: {} for name in targets}
     for target in targets.values():
@@ -216,4 +229,5 @@ def measure(scene: str, rounds: int, with_peers: bool, against: str | None) -> d
             for figure, value in target.round(hosts).items():
                 measured[name].setdefault(figure, []).append(value)
     harness.kill_everything()
-    return {"title": f"{hosts:,} hosts connect{' with TLS' * is_tls}", "systems": measured}
+    declared = f" and declare {' or '.join(crons)}" if crons else ""
+    return {"title": f"{hosts:,} hosts connect{' with TLS' * is_tls}{declared}", "systems": measured}
