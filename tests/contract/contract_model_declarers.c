@@ -430,45 +430,25 @@ void model_recall_if_orphaned(struct contract_model *model, const struct contrac
     }
 }
 
-/* If no active declarer has the definition in force, and an active agent has another, the inactive declarers of that
- * definition are removed, so that they don't keep it in force. */
-static void remove_outlived(const struct contract_model *model, struct contract_schedule *schedule)
+/* Removes a declarer. If it was the last active one with the definition in force, and an active agent has another,
+ * the inactive declarers of that definition are removed too, so that they don't keep it in force. */
+static void withdraw_declarer(const struct contract_model *model, struct contract_schedule *schedule,
+                              struct contract_declarer *declarer)
 {
     struct contract_timetable *timetable = &schedule->timetable;
-    size_t n_for = timetable->definition.is_enforced;
+    bool was_in_force = agrees(timetable, declarer) && !timetable->definition.is_enforced;
+    size_t n_for = 0;
     size_t n_against = 0;
+    remove_declarer(timetable, declarer);
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         const struct contract_declarer *other = &timetable->declarers[i];
         n_for += is_active(model, schedule, other) && agrees(timetable, other);
         n_against += is_active(model, schedule, other) && !agrees(timetable, other) && other->is_agent;
     }
-    for (size_t i = timetable->n_declarers; n_for == 0 && n_against > 0 && i > 0; i--) {
+    for (size_t i = timetable->n_declarers; was_in_force && n_for == 0 && n_against > 0 && i > 0; i--) {
         if (agrees(timetable, &timetable->declarers[i - 1])) {
             remove_declarer(timetable, &timetable->declarers[i - 1]);
         }
-    }
-}
-
-static void withdraw_declarer(const struct contract_model *model, struct contract_schedule *schedule,
-                              struct contract_declarer *declarer)
-{
-    bool was_in_force = agrees(&schedule->timetable, declarer);
-    remove_declarer(&schedule->timetable, declarer);
-    if (was_in_force) {
-        remove_outlived(model, schedule);
-    }
-}
-
-void model_recall_if_deserted(struct contract_model *model, struct contract_schedule *schedule)
-{
-    const struct contract_timetable *timetable = &schedule->timetable;
-    bool is_of_agents = !model_is_orphaned(timetable);
-    for (size_t i = 0; i < timetable->n_declarers; i++) {
-        is_of_agents &= timetable->declarers[i].is_agent || !agrees(timetable, &timetable->declarers[i]);
-    }
-    if (is_of_agents) {
-        remove_outlived(model, schedule);
-        model_recall_if_orphaned(model, schedule);
     }
 }
 

@@ -248,7 +248,6 @@ bool model_agent_is(const struct contract_agent *agent, const char *state);
 /* Gives the agents that list the schedule a new declare_epoch, which makes them declare again. */
 void model_recall_agents(struct contract_model *model, const char *schedule);
 void model_recall_if_orphaned(struct contract_model *model, const struct contract_schedule *schedule);
-void model_recall_if_deserted(struct contract_model *model, struct contract_schedule *schedule);
 /* Returns the host's drain, or NULL. */
 struct contract_freeze *model_drain(const struct contract_model *model, const char *host);
 struct contract_freeze *model_next_drain_to_end(const struct contract_model *model);

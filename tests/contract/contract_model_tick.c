@@ -341,9 +341,6 @@ void model_tick(struct contract_model *model, const struct contract_command *com
             model, schedule, tick,
             (struct contract_facts){.instant_s = tick->instants_s[i], .next_s = next_s, .local_s = tick->locals_s[i]});
     }
-    if (model->rules >= 12 && tick->n_instants > 0) {
-        model_recall_if_deserted(model, schedule);
-    }
     bool has_closed = false;
     is_idle = close_due(model, schedule, &has_closed) || is_idle;
     answer->repeated = !has_closed && tick->next_s == tick->expected_next_s;

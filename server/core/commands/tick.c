@@ -12,7 +12,6 @@
  * for LIMIT_FORGET_MS. */
 #include "core/commands/apply.h"
 #include "core/ledger/cursor.h"
-#include "core/ledger/declarers.h"
 #include "core/ledger/local_time.h"
 #include "core/ledger/lost_periods.h"
 #include "core/ledger/parents.h"
@@ -333,11 +332,6 @@ void apply_tick(struct lock_table *table, const struct tick_command *command, st
         cursor_rewind(table, command->next_s);
     }
     open_all(&ticking);
-    /* If the timetable's agents have gone, its firings would be missed until an agent with other times is due. Those
-     * agents now replace it instead, which also drops the firing that has just come due. */
-    if (command->n_instants > 0 && table->numbers.rules_version >= RULES_VERSION_SIDES) {
-        declarers_recall_if_deserted(table);
-    }
     cursor_advance(draft, command->next_s);
     bool has_skips = skips_apply(table);
     close_due(&ticking);

@@ -338,27 +338,10 @@ static bool is_outlived(const struct lock_table *table, uint64_t hash)
     return has_successor;
 }
 
-/* Removes the declarers of the stored definition if that is outlived and not enforced. The timetable is then orphaned,
- * so that an agent can replace it. Returns whether any declarer was removed. */
-static bool drop_outlived(struct lock_table *table)
-{
-    struct schedule_draft *draft = &table->draft;
-    const struct timetable_image *timetable = &draft->image.timetable;
-    uint64_t hash = timetable_definition_hash(&timetable->definition);
-    size_t n_before = timetable->n_declarers;
-    if (timetable->definition.is_enforced || !is_outlived(table, hash)) {
-        return false;
-    }
-    for (size_t i = n_before; i-- > 0;) {
-        if (timetable_hashes_agree(draft->declarers[i].hash, hash)) {
-            remove_declarer(draft, i);
-        }
-    }
-    return timetable->n_declarers < n_before;
-}
-
-/* Removes `holder` from the timetable's declarers. If `holder` had declared the stored definition, the remaining
- * declarers of that definition may be outlived now, and are then removed too. */
+/* Removes `holder` from the timetable's declarers. If `holder` had declared the stored definition and the timetable is
+ * not enforced, this may also remove all other declarers of that definition. It does so if none of them is active, and
+ * an active agent has declared a different definition. The timetable is then orphaned, so that the agent can replace
+ * it. */
 bool declarers_withdraw(struct lock_table *table, struct slice holder)
 {
     struct schedule_draft *draft = &table->draft;
@@ -366,12 +349,19 @@ bool declarers_withdraw(struct lock_table *table, struct slice holder)
     if (own == NULL) {
         return unlisted_remove(draft, holder);
     }
-    uint64_t hash = own->hash;
+    const struct timetable_definition *in_force = &draft->image.timetable.definition;
+    uint64_t hash = timetable_definition_hash(in_force);
+    bool may_orphan = !in_force->is_enforced && timetable_hashes_agree(own->hash, hash);
+    uint64_t own_hash = own->hash;
     remove_declarer(draft, (size_t)(own - draft->declarers));
-    if (timetable_hashes_agree(hash, timetable_definition_hash(&draft->image.timetable.definition))) {
-        (void)drop_outlived(table);
+    if (may_orphan && is_outlived(table, hash)) {
+        for (size_t i = draft->image.timetable.n_declarers; i-- > 0;) {
+            if (timetable_hashes_agree(draft->declarers[i].hash, hash)) {
+                remove_declarer(draft, i);
+            }
+        }
     }
-    sides_note_departure(draft, hash, NULL);
+    sides_note_departure(draft, own_hash, NULL);
     return true;
 }
 
@@ -413,23 +403,6 @@ void declarers_recall(struct lock_table *table)
         for (struct job_list *list; (list = job_lists_next(&at)) != NULL;) {
             list->image.orphan_index = table->numbers.index;
         }
-    }
-}
-
-void declarers_recall_if_deserted(struct lock_table *table)
-{
-    const struct timetable_image *timetable = &table->draft.image.timetable;
-    uint64_t hash = timetable_definition_hash(&timetable->definition);
-    size_t n_agreeing = 0;
-    for (size_t i = 0; i < timetable->n_declarers; i++) {
-        bool agrees = timetable_hashes_agree(timetable->declarers[i].hash, hash);
-        if (agrees && !timetable->declarers[i].is_agent) {
-            return;
-        }
-        n_agreeing += agrees;
-    }
-    if (n_agreeing < timetable->n_declarers && drop_outlived(table)) {
-        declarers_recall(table);
     }
 }
 

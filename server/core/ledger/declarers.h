@@ -46,9 +46,6 @@ bool timetable_is_orphaned(const struct timetable_image *timetable);
 /* If the timetable is orphaned, asks the agents that list the schedule to declare their own definitions again. Call it
  * after a change that may orphan the timetable, such as removing a declarer. */
 void declarers_recall(struct lock_table *table);
-/* If only agents have declared the stored definition, none of them is up, and an agent that is up has another one:
- * orphans the timetable, and recalls the agents. An enforced timetable stays. */
-void declarers_recall_if_deserted(struct lock_table *table);
 
 /* Whether a declarer is a conflict because of its definition. Different constraints are a conflict too, but don't count
  * here, because they raise no EVENT_MISMATCH. */

@@ -390,13 +390,39 @@ SCENARIO(a_job_moves_from_hourly_to_daily_while_an_old_agent_asks_once_more_and_
     agent_reload(moved, JOB("20 7 * * *"));
     advance_to("05:10");
     agent_kill(old);
-    advance_to("07:15");
+    advance_to("07:25");
     expect_json(timetable_of("job"), "{'cron': '20 7 * * *'}");
     expect_json(http("GET /status/job"), "{'state': 'ok'}");
     advance_to("07:25+1d");
     expect_runs("job 03:00 on any at 03:00", "job 04:00 on any at 04:00", "job 05:00 on old at 05:00",
                 "job 07:20 on moved at 07:20", "job 07:20+1d on moved at 07:20+1d");
     expect_json(http("GET /status/job"), "{'state': 'ok'}");
+}
+
+/* The agent of the timetable in force is off at 03:00, and a forgotten agent with a weekly time is up. */
+static struct agent *miss_beside_a_forgotten_agent(const char *yaml)
+{
+    agent_start("forgotten", JOB("0 3 * * 0"));
+    struct agent *agent = agent_start("a", yaml);
+    advance_to("02:59+1d");
+    agent_stop(agent);
+    advance_to("03:05+1d");
+    return agent;
+}
+
+SCENARIO(a_forgotten_agent_does_not_hide_a_missed_firing)
+{
+    agent_launch(miss_beside_a_forgotten_agent(JOB("0 3 * * *")));
+    advance_to("03:30+1d");
+    expect_json(http("GET /status/job"), "{'state': 'failing'}");
+}
+
+SCENARIO(a_forgotten_agent_does_not_prevent_a_catch_up)
+{
+    const char *yaml = "jobs: [{job: job, " NIGHTLY ", window: 5h, misfire: run, shell: work 1m}]";
+    agent_launch(miss_beside_a_forgotten_agent(yaml));
+    advance_to("03:30+1d");
+    expect_runs("job 03:00 on a at 03:00", "job 03:00+1d on a at 03:05+1d..03:05:05+1d");
 }
 
 static void retry_after_schedule_set(const char *option)
