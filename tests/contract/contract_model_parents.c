@@ -141,7 +141,7 @@ static enum verdict judge_schedule(struct contract_model *model, struct contract
                       is_left_to_pause(model, schedule, record);
     bool is_resumed = is_omitted && !model_has_host_pause(model, schedule) && model_firing_is(record, "open") &&
                       !model_firing_is_granted(record) && !record->is_given_up;
-    return is_resumed ? PENDING : is_omitted ? DRAINED : verdict;
+    return is_resumed || (is_omitted && model_live(schedule) > 0) ? PENDING : is_omitted ? DRAINED : verdict;
 }
 
 struct judgement {

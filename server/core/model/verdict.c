@@ -153,12 +153,14 @@ enum parent_verdict verdict_on_firing(struct schedule_draft *draft, const struct
     bool is_excused = query->is_excused || (is_unrecorded && has_joined_since(draft, &found, query->instant_s));
     enum parent_verdict verdict = verdict_of_evidence(&found, is_excused);
     uint64_t trigger = found.record != NULL ? found.record->trigger : 0;
-    bool is_running =
-        verdict == PARENT_DRAINED ? image->n_grants > 0 : firing_holds_lock(draft, query->instant_s, trigger);
-    if (is_running) {
+    if (firing_holds_lock(draft, query->instant_s, trigger)) {
         return PARENT_PENDING;
     }
-    return verdict < PARENT_SUCCEEDED ? verdict_with_host_pause(found.record, query, verdict) : verdict;
+    if (verdict < PARENT_SUCCEEDED) {
+        verdict = verdict_with_host_pause(found.record, query, verdict);
+    }
+    /* A host that is left out may still be running another firing, which must end before the child starts. */
+    return verdict == PARENT_DRAINED && image->n_grants > 0 ? PARENT_PENDING : verdict;
 }
 
 uint64_t verdict_newest_trigger(struct schedule_draft *draft, int64_t since_s)

@@ -137,6 +137,17 @@ SCENARIO(a_child_goes_on_without_a_paused_host_every_night)
     expect_int(baton("status")->exit_code, 0);
 }
 
+SCENARIO(a_child_waits_while_a_paused_host_runs_a_trigger)
+{
+    start_round_and_child("", "window: 1h");
+    baton_ok("pause compact@b --for 7d");
+    advance_to("03:02");
+    baton_ok("trigger compact@b --force");
+    advance_to("03:20");
+    expect_runs("compact@a 03:00 on a at 03:00", "compact@b trigger on b next",
+                "report 03:00 on any at 03:10..03:10:10");
+}
+
 SCENARIO(a_child_goes_on_without_a_canary_whose_pause_has_ended_since)
 {
     start_round_and_child("", "cron: '0 4 * * *'");
