@@ -207,9 +207,7 @@ static bool holds_by_report(const struct contract_model *model, struct contract_
 {
     const struct contract_stage_report *report = &member->rolling.report;
     const struct contract_firing *record = record_in(member, &turn->round);
-    if (model->rules >= 12 && stage_of(member) != STAGE_LAST &&
-        has_attempt_since(member, turn->round.planned_s, false) &&
-        !has_attempt_since(member, turn->round.planned_s + 1, false)) {
+    if (model->rules >= 12 && record != NULL && record->attempts > 0) {
         return false;
     }
     return member->rolling.constraints.staging == CONTRACT_STAGE_REPORTED && is_to_come(model, member, record) &&

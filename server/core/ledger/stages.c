@@ -80,8 +80,7 @@ static const struct pool_mark *find_unreported(const struct lock_table *table, c
     const uint64_t epoch = job_epoch(table);
     struct pool_cursor at = pool_seek(table, (struct pool){POOL_REPORT, own_job(table), turn->round}, 0);
     for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL && mark->value < epoch;) {
-        bool has_started =
-            table->numbers.rules_version >= RULES_VERSION_FINAL_REPORTS && mark->entry->attempted_s == turn->planned_s;
+        bool has_started = table->numbers.rules_version >= RULES_VERSION_FINAL_REPORTS && mark->has_attempt;
         if (!has_started && is_waited_for(table, turn, mark->entry)) {
             return mark;
         }

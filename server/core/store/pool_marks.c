@@ -26,7 +26,7 @@ static void mark_if(bool applies, struct marking *marking, struct pool pool, uin
 {
     if (applies && slice_is_present(pool.name)) {
         CHECK(marking->n < MARKS_MAX);
-        marking->marks[marking->n++] = (struct pool_mark){pool, value, marking->entry};
+        marking->marks[marking->n++] = (struct pool_mark){.pool = pool, .value = value, .entry = marking->entry};
     }
 }
 
@@ -108,9 +108,11 @@ static bool mark_turn(struct marking *marking, const struct firing_image *record
     }
     mark_if(stage != STAGE_LAST && (is_running || is_to_come), marking, (struct pool){POOL_UNFINISHED, job, round},
             stage);
-    mark_if(is_to_come && rolling->constraints.staging == STAGING_REPORTED, marking,
-            (struct pool){POOL_REPORT, job, round},
-            rolling->report.until_s >= record->planned_s ? rolling->report.epoch : 0);
+    if (is_to_come && rolling->constraints.staging == STAGING_REPORTED) {
+        mark_if(true, marking, (struct pool){POOL_REPORT, job, round},
+                rolling->report.until_s >= record->planned_s ? rolling->report.epoch : 0);
+        marking->marks[marking->n - 1].has_attempt = record->attempts > 0;
+    }
     mark_if(is_to_come && !stands_aside(record->reason), marking, (struct pool){POOL_WAITING, job, round},
             pool_rank(image, stage));
     return is_running || is_to_come;
@@ -154,7 +156,7 @@ static void mark_turns(struct marking *marking)
     if (stage != STAGE_LAST) {
         mark_if(is_unfinished, marking, pool_of(POOL_UNFINISHED, job), stage);
         marking->entry->succeeded_s = is_unfinished ? newest_attempt_s(marking->draft, true) : 0;
-        marking->entry->attempted_s = newest_attempt_s(marking->draft, false);
+        marking->entry->attempted_s = marking->entry->is_drained ? newest_attempt_s(marking->draft, false) : 0;
     }
 }
 

@@ -105,6 +105,7 @@ struct pool_mark {
     struct pool pool;
     uint64_t value;
     const struct pool_entry *entry;
+    bool has_attempt; /* in POOL_REPORT: the participant has had an attempt in that round */
 };
 
 struct pool_entry {
@@ -123,7 +124,7 @@ struct pool_entry {
     /* The planned times of the participant's newest firing that succeeded, and of its newest firing with an attempt; 0
      * if there is none. Both are set only for a participant with a stage. */
     int64_t succeeded_s; /* set only if it has a mark in POOL_UNFINISHED with key 0 */
-    int64_t attempted_s;
+    int64_t attempted_s; /* set only if it is drained */
     size_t n_marks;
     struct pool_mark *marks;
     uint8_t texts[];

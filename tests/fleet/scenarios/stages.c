@@ -33,17 +33,20 @@ SCENARIO(a_stage_that_changes_while_hosts_wait_is_obeyed)
     expect_firing("patch@a", "03:00", "{'state': 'succeeded', 'attempts': 1}");
 }
 
-/* The revoked host has an attempt left, but doesn't ask again, and so never reports its stage anew. */
+/* The revoked host has an attempt left, but doesn't ask again, and so never reports its stage for that round anew. It
+ * also runs a trigger, so its attempt in the round is not its newest. */
 SCENARIO(a_host_that_has_had_an_attempt_need_not_report_its_stage_again)
 {
     set_stages("222");
     start_agents(3, PATCH("attempts: 2, on_error: continue, stage: is-stage, shell: work 5m"));
     advance_to("03:02");
     const char *first = attempts_of("patch@a")[0] != 0 ? "a" : attempts_of("patch@b")[0] != 0 ? "b" : "c";
-    set_stages("111");
     baton_ok("revoke patch@%s --reason test", first);
+    advance_to("03:03");
+    baton_ok("trigger patch@%s", first);
+    set_stages("111");
     advance_to("03:30");
-    expect_int(execution_count("work"), 3);
+    expect_int(execution_count("work"), 4);
 }
 
 /* Hosts a and b wait for c to report its stage. That report arrives while another job has the group's slot. */
