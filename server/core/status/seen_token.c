@@ -7,11 +7,20 @@
 #include "core/store/draft.h"
 #include "core/store/slab.h"
 
+struct search {
+    int64_t on_time_wall_ms; /* hosts that have succeeded after this time are left out */
+    uint64_t seen_token;
+};
+
 static void seen_token_raise(void *arg, struct derivation *derivation, uint32_t slot)
 {
-    uint64_t *seen_token = arg;
+    struct search *search = arg;
+    uint64_t *seen_token = &search->seen_token;
     struct schedule_draft *draft = &derivation->table->other;
     schedule_unpack(table_schedule_at(derivation->table, slot), draft);
+    if (draft->image.has_success && draft->image.last_success_wall_ms > search->on_time_wall_ms) {
+        return;
+    }
     for (const struct run_image *run = draft->image.runs; run < draft->image.runs + draft->image.n_runs; run++) {
         *seen_token = MAX(*seen_token, run_closes_occurrence(run) ? run->token : 0);
     }
@@ -22,12 +31,17 @@ static void seen_token_raise(void *arg, struct derivation *derivation, uint32_t 
     }
 }
 
-uint64_t job_find_seen_token(struct lock_table *table, struct slice id)
+uint64_t job_find_seen_token_before(struct lock_table *table, struct slice id, int64_t on_time_wall_ms)
 {
-    uint64_t seen_token = 0;
+    struct search search = {.on_time_wall_ms = on_time_wall_ms};
     struct participant_walk walk = {0};
     name_copy_set(&walk.job, id);
-    participant_walk_step(&walk, &(struct derivation){.table = table}, seen_token_raise, &seen_token);
+    participant_walk_step(&walk, &(struct derivation){.table = table}, seen_token_raise, &search);
     /* If the job has too many hosts for one step, the table's newest token is as safe. It only changes more often. */
-    return walk.is_done ? seen_token : table->numbers.next_token - 1;
+    return walk.is_done ? search.seen_token : table->numbers.next_token - 1;
+}
+
+uint64_t job_find_seen_token(struct lock_table *table, struct slice id)
+{
+    return job_find_seen_token_before(table, id, INT64_MAX);
 }

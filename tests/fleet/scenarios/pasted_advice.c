@@ -35,6 +35,23 @@ SCENARIO(an_overdue_job_runs_although_its_last_run_succeeded)
     baton_ok("status");
 }
 
+SCENARIO(only_the_overdue_hosts_of_a_rolling_job_run)
+{
+    for (const char *name = "abc"; *name != 0; name++) {
+        agent_start(format("%c", *name),
+                    "jobs: [{job: sync, " NIGHTLY ", hosts: each, expected_every: 26h, shell: work 1s}]");
+    }
+    advance_to("03:01");
+    baton_ok("pause sync@a --for 30h");
+    baton_ok("pause sync@b --for 30h");
+    advance_to("09:05+1d");
+    paste(advised_trigger("sync", "sync"));
+    expect_text(attempts_of("sync@a"), "a succeeded, a succeeded");
+    expect_text(attempts_of("sync@b"), "b succeeded, b succeeded");
+    expect_text(attempts_of("sync@c"), "c succeeded, c succeeded");
+    baton_ok("status");
+}
+
 SCENARIO(a_parent_runs_for_its_child_although_its_next_firing_succeeded)
 {
     program_install("a", "dump", SECOND_MS, 3);
