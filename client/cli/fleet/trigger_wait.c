@@ -36,17 +36,13 @@ static json_t *firings_find(const json_t *firings, const char *occurrence)
 
 /* Sleeps for `delay_ms`, and then reads the present state of the firing or round `opened`. Returns a new reference, or
  * NULL after reporting an error. */
-static json_t *firing_poll(struct request *request, const json_t *opened, bool is_round, long delay_ms)
+static json_t *firing_read(struct request *request, const json_t *opened, bool is_round, long delay_ms)
 {
     const char *id = request->arguments.list[0];
     const char *occurrence = result_string(opened, "occurrence");
     char *path = is_round ? rolling_round_path(id, opened) : request_path("/schedules/", id, "/firings");
     json_t *response = lookup_poll(request, path, delay_ms);
-    const json_t *firings = json_object_get(response, is_round ? "rounds" : "firings");
-    json_t *found = firings_find(firings, occurrence);
-    /* A shared run can outlast the trigger's window, and its success still counts for the trigger. */
-    json_t *shared = firings_find(firings, result_string(found, "shares_run_with"));
-    found = json_incref(result_has_string(shared, "state", "running") ? shared : found);
+    json_t *found = json_incref(firings_find(json_object_get(response, is_round ? "rounds" : "firings"), occurrence));
     json_decref(response);
     if (found == NULL && request->code == 0) {
         command_complain("%s is no longer recorded, so its result is unknown", occurrence);
@@ -60,6 +56,37 @@ static json_t *firing_poll(struct request *request, const json_t *opened, bool i
 static bool is_closed(const json_t *firing)
 {
     return !result_has_string(firing, "state", "open") && !result_has_string(firing, "state", "running");
+}
+
+/* If the trigger, or a host's turn in it, was missed while it shared a run, returns the other firing's name. */
+static json_t *find_missed_share(const json_t *trigger)
+{
+    const json_t *hosts = json_object_get(trigger, "hosts");
+    json_t *name = result_has_string(trigger, "state", "missed") ? json_object_get(trigger, "shares_run_with") : NULL;
+    for (size_t i = 0; i < json_array_size(hosts) && name == NULL; i++) {
+        name = find_missed_share(json_array_get(hosts, i));
+    }
+    return name;
+}
+
+/* Like `firing_read`. But a shared run can outlast the trigger's window, and its success still counts for the trigger.
+ * Until that run has ended, this returns the firing that it belongs to. */
+static json_t *firing_poll(struct request *request, const json_t *opened, bool is_round, long delay_ms)
+{
+    json_t *trigger = firing_read(request, opened, is_round, delay_ms);
+    json_t *name = find_missed_share(trigger);
+    if (name == NULL) {
+        return trigger;
+    }
+    json_t *wanted = json_pack("{s:O}", "occurrence", name);
+    json_t *shared = firing_read(request, wanted, is_round, 0);
+    json_decref(wanted);
+    json_decref(trigger);
+    if (shared == NULL || !is_closed(shared)) {
+        return shared;
+    }
+    json_decref(shared);
+    return firing_read(request, opened, is_round, 0); /* the run may have succeeded since the first read */
 }
 
 /* Whether a host has skipped the firing or could not start it. Such a firing stays open until its window ends. */

@@ -52,6 +52,19 @@ SCENARIO(wait_follows_a_shared_run_that_outlasts_the_window_of_the_trigger)
     expect_exit(follower, 0, "05:19..05:20");
 }
 
+SCENARIO(wait_follows_a_shared_round_that_outlasts_the_window_of_the_trigger)
+{
+    const char *yaml = "jobs: [{job: roll, " NIGHTLY ", hosts: each, shell: work 50m}]";
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    agent_start("c", yaml);
+    advance_to("03:05");
+    struct process *follower = baton_start("office", "trigger roll --seen 0 --wait");
+    advance_to("06:00");
+    expect_exit(follower, 0, "05:30..05:31");
+    expect_int(execution_count("work"), 3);
+}
+
 /* The host that waits for the firing has no part in the run of the trigger. */
 SCENARIO(a_busy_host_drops_the_firing_after_another_host_has_run_the_trigger)
 {
