@@ -151,10 +151,12 @@ static enum trigger_cover cover_of(struct schedule_draft *draft, const struct fi
 static const struct firing_image *find_cover(struct schedule_draft *draft, const struct trigger_command *command)
 {
     const struct firing_image *best = NULL;
+    enum trigger_cover best_cover = COVER_NONE;
     for (size_t i = 0; command->has_seen && ledger_reach(draft, i); i++) {
-        if (cover_of(draft, &draft->firings[i], command) >
-            (best != NULL ? cover_of(draft, best, command) : COVER_NONE)) {
+        enum trigger_cover cover = cover_of(draft, &draft->firings[i], command);
+        if (cover > best_cover) {
             best = &draft->firings[i];
+            best_cover = cover;
         }
     }
     return best;

@@ -26,8 +26,11 @@ static bool run_could_not_start(const struct run_image *run)
  * such a slot has the prefix in its id, and is freed without a release. */
 static bool run_failed_by_revocation(const struct schedule_image *image, const struct run_image *run)
 {
+    if (run->outcome != RUN_REVOKED || !run_counts(run) || image->has_timetable) {
+        return false;
+    }
     bool is_fleetlock_slot = slice_begins(image->id, slice_of(REBOOT_LOCK_PREFIX)) && !run->is_released;
-    return run->outcome == RUN_REVOKED && run_counts(run) && !image->has_timetable && !is_fleetlock_slot;
+    return !is_fleetlock_slot;
 }
 
 /* Classifies a run as a success, a problem (a failure, an unplanned expiry, a revocation or a failed start) or neither.
