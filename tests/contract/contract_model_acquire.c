@@ -679,9 +679,10 @@ static void follow_pause(struct contract_schedule *schedule, const struct contra
 static bool drain_outlasts_pause(struct contract_model *model, const struct contract_schedule *schedule,
                                  const struct terms *terms, const char *reason, const struct contract_firing *firing)
 {
-    if (model->rules < 10 || !model_text_equal(reason, "drained") || !model_text_equal(firing->reason, "frozen") ||
-        schedule->rolling.constraints.job[0] != '\0' || model->wall_ms >= firing->window_end_ms ||
-        (firing->trigger == 0 && schedule->timetable.definition.window_ms == 0)) {
+    bool is_member = schedule->rolling.constraints.job[0] != '\0';
+    if (model->rules < (is_member ? 12 : 10) || !model_text_equal(reason, "drained") ||
+        !model_text_equal(firing->reason, "frozen") || model->wall_ms >= firing->window_end_ms ||
+        (!is_member && firing->trigger == 0 && schedule->timetable.definition.window_ms == 0)) {
         return false;
     }
     struct contract_answer undrained = {0};

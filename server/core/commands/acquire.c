@@ -123,14 +123,15 @@ static bool parents_may_allow(const struct acquisition *acquisition)
 }
 
 /* Pauses are checked before drains, so a refusal for a drain shows that the job's pause has ended. If the hosts wait
- * out pauses, that pause no longer explains a miss, and `frozen` would hide the miss from status. For a participant,
- * neither reason is a problem. Returns whether the record has changed. */
+ * out pauses, that pause no longer explains a miss, and `frozen` would hide the miss from status. In a participant's
+ * record, `frozen` would pass the pause on to the job's children. Returns whether the record has changed. */
 static bool note_drain_after_pause(const struct acquisition *acquisition)
 {
     const struct table_image *numbers = &acquisition->table->numbers;
     struct schedule_draft *draft = acquisition->draft;
-    if (numbers->rules_version < RULES_VERSION_ENDED_PAUSES || acquisition->code != OUTCOME_DRAINED ||
-        schedule_has_job(&draft->image)) {
+    bool is_participant = schedule_has_job(&draft->image);
+    if (numbers->rules_version < (is_participant ? RULES_VERSION_DRAINED_TURNS : RULES_VERSION_ENDED_PAUSES) ||
+        acquisition->code != OUTCOME_DRAINED) {
         return false;
     }
     size_t position = ledger_find(draft, &acquisition->key);
@@ -139,8 +140,8 @@ static bool note_drain_after_pause(const struct acquisition *acquisition)
     }
     struct firing_image *record = &draft->firings[position];
     const struct timetable_image *timetable = &draft->image.timetable;
-    bool waits_out_pauses =
-        record->trigger != 0 || (timetable->definition.window_ms != 0 && timetable->info.last_request_within_ms == 0);
+    bool waits_out_pauses = is_participant || record->trigger != 0 ||
+                            (timetable->definition.window_ms != 0 && timetable->info.last_request_within_ms == 0);
     return waits_out_pauses && firing_is_waiting(record) && numbers->wall_ms < record->window_end_ms &&
            parents_may_allow(acquisition) &&
            firing_offer_reason(record, SOURCE_DRAIN_AFTER_PAUSE, FIRING_REASON_DRAINED);

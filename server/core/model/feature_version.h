@@ -211,6 +211,8 @@
 #define RULES_VERSION_KEPT_PAUSES        12u
 /* A round does not wait for a stage report of a host that has already had an attempt in it (ledger/stages.c). */
 #define RULES_VERSION_FINAL_REPORTS      12u
+/* As with RULES_VERSION_ENDED_PAUSES, but for a participant: `drained` replaces the reason of a pause that is over. */
+#define RULES_VERSION_DRAINED_TURNS      12u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

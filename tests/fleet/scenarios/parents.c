@@ -148,6 +148,16 @@ SCENARIO(a_child_waits_while_a_paused_host_runs_a_trigger)
                 "report 03:00 on any at 03:10..03:10:10");
 }
 
+SCENARIO(a_pause_that_has_ended_does_not_hold_a_child_back_for_a_drained_host)
+{
+    start_round_and_child("window: 1h", "cron: '0 5 * * *'");
+    baton_ok("drain b --for 90m");
+    advance_to("03:10");
+    baton_ok("pause compact --for 10m");
+    advance_to("05:05");
+    expect_runs("compact@a 03:00 on a at 03:00", "report 05:00 on any at 05:00");
+}
+
 SCENARIO(a_child_goes_on_without_a_canary_whose_pause_has_ended_since)
 {
     start_round_and_child("", "cron: '0 4 * * *'");
