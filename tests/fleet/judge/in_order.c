@@ -16,8 +16,7 @@ static const struct grant *firing_find_holder(const struct history *history, con
 }
 
 /* Returns the turn's first success in a later firing that is a trigger, or with `is_triggered` false, a planned one. A
- * trigger replaces the parent's firing and so unblocks the child, as the guide says. A planned firing does so only once
- * the ledger has dropped the old record. Excuse: made-up. */
+ * trigger replaces the parent's firing and so unblocks the child, as the guide says. Excuse: made-up. */
 static int64_t turn_find_later_success(const struct history *history, const struct firing *firing, int turn,
                                        bool is_triggered)
 {
@@ -30,6 +29,16 @@ static int64_t turn_find_later_success(const struct history *history, const stru
         }
     }
     return success_ms;
+}
+
+/* Whether the job's next firing has replaced this one, which a reboot may have delayed, and a later firing has
+ * succeeded. Excuse: replaced. */
+static bool turn_is_replaced(const struct history *history, const struct firing *firing, int turn, int64_t at_ms)
+{
+    const int64_t period_ms = firing->spec->period_ms;
+    return firing->turns[turn].attempts == 0 && firing->id.trigger == 0 && period_ms != 0 && period_ms <= HOUR_MS &&
+           spans_touch(history->reboots, firing->due_ms - period_ms, firing->closes_ms) &&
+           turn_find_later_success(history, firing, turn, false) <= at_ms;
 }
 
 /* A rolling parent goes on without hosts that are drained, paused or skipped, or that have left.
@@ -45,7 +54,8 @@ static int firing_find_unfinished(const struct history *history, const struct fi
 {
     for (int i = 0; i < MACHINES_MAX; i++) {
         if (firing->turns[i].is_owed && time_min(firing->turns[i].succeeded_ms, firing->turns[i].shared_ms) > at_ms &&
-            turn_find_later_success(history, firing, i, true) > at_ms && !turn_is_omitted(history, firing, i, at_ms)) {
+            turn_find_later_success(history, firing, i, true) > at_ms && !turn_is_omitted(history, firing, i, at_ms) &&
+            !turn_is_replaced(history, firing, i, at_ms)) {
             return i;
         }
     }

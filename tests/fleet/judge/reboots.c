@@ -23,9 +23,13 @@ static bool member_is_rebooting(const struct history *history, int job, int host
            spans_contain(history->hosts[host].rebooting.surely, at_ms);
 }
 
+/* An edit during the turn may have changed `parallel`. Once all hosts have the edit, the new value counts.
+ * Excuse: edited-parallel. */
 static int grant_count_slots(const struct history *history, const struct grant *grant, int64_t at_ms)
 {
-    return spec_count_slots(grant->spec, census_count(&history->jobs[grant->run->job].most_undrained, at_ms));
+    const struct job *job = &history->jobs[grant->run->job];
+    const struct job_spec *spec = job_find_spec(job, at_ms, at_ms + 1);
+    return spec_count_slots(spec != NULL ? spec : grant->spec, census_count(&job->most_undrained, at_ms));
 }
 
 /* Whether the host is already rebooting for another job. If both jobs were allowed to reboot in the same millisecond,

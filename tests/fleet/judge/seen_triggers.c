@@ -4,18 +4,23 @@
 
 #include "verdict.h"
 
-/* When status last printed this command before it was typed. */
-static int64_t action_find_advised(const struct history *history, const struct action *action)
+/* When status last printed a command before it was typed, and whether the job was overdue. */
+struct advised {
+    int64_t at_ms;
+    bool is_overdue;
+};
+
+static struct advised action_find_advised(const struct history *history, const struct action *action)
 {
     for (size_t i = probes_search(history, action->began_ms); i-- > 0;) {
         const struct status *status = history->probes[i].status;
         for (size_t f = 0; f < status->finding_count; f++) {
             if (strcmp(status->findings[f].next, action->line) == 0) {
-                return history->probes[i].at_ms;
+                return (struct advised){history->probes[i].at_ms, strcmp(status->findings[f].code, "overdue") == 0};
             }
         }
     }
-    return action->began_ms;
+    return (struct advised){.at_ms = action->began_ms};
 }
 
 /* Whether the trigger may leave out this turn, whose host may have run or been triggered since status looked.
@@ -29,6 +34,18 @@ static bool turn_may_be_covered(const struct job *job, const struct firing *trig
         const bool has_run = turn->granted_ms < trigger->due_ms + EDGE_MS && (is_running || has_succeeded);
         const bool is_triggered = other->id.trigger != 0 && turn->is_possible && other->due_ms + EDGE_MS > advised_ms;
         if (has_run || is_triggered) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the host of this turn in a round had succeeded within `expected_every`. Excuse: on-time. */
+static bool turn_is_on_time(const struct job *job, const struct firing *trigger, int index, int64_t advised_ms)
+{
+    for (const struct firing *other = job->firings; other < trigger && trigger->spec->is_rolling; other++) {
+        const int64_t success_ms = other->turns[index].recorded_ms;
+        if (success_ms <= advised_ms && success_ms + trigger->spec->expected_every_ms + EDGE_MS > advised_ms) {
             return true;
         }
     }
@@ -71,12 +88,15 @@ static int64_t rerun_find_unseen_success(const struct job *job, const struct fir
 }
 
 /* Excuse: shared-run. */
-static void trigger_derive(const struct job *job, struct firing *trigger, int64_t advised_ms)
+static void trigger_derive(const struct job *job, struct firing *trigger, struct advised advised)
 {
+    const int64_t advised_ms = advised.at_ms;
     for (int i = 0; i < MACHINES_MAX; i++) {
         struct turn *turn = &trigger->turns[i];
         struct firing *partner = turn->is_possible ? turn_find_partner(job, trigger, i, advised_ms) : NULL;
-        turn->is_owed &= turn->attempts > 0 || !turn_may_be_covered(job, trigger, i, advised_ms);
+        bool is_needless = turn_may_be_covered(job, trigger, i, advised_ms) ||
+                           (advised.is_overdue && turn_is_on_time(job, trigger, i, advised_ms));
+        turn->is_owed &= turn->attempts > 0 || !is_needless;
         if (trigger->rerun_ms != 0) {
             turn->shared_ms = rerun_find_unseen_success(job, trigger, i, advised_ms);
         } else if (partner != NULL) {
