@@ -221,7 +221,7 @@ This system is '$(system_name)'. Nothing was changed.
 To run deploy/quickstart.sh or tests/run.sh here, install Docker or Podman and repeat the command: it then uses a Debian container.
 To install baton on Linux, use the release archive baton-VERSION-linux-ARCH.tar.gz: see docs/operations/install.md.
 $archive_in_container
-To build here, install the equivalents of these packages, and follow \"Build from source\" on that page:
+To build here, install the equivalents of these packages, and follow \"Build from source\" in docs/operations/downloads.md:
   $*"
 }
 
