@@ -52,7 +52,7 @@ split_urls() {
 read_client_file() {
     client_file=$(find_client_file)
     case $client_file in '' | /dev/null) return ;; esac
-    if [ ! -r "$client_file" ] || [ -z "$(find -L "$client_file" \( -user 0 -o -user "$(id -u)" \) ! -perm -002)" ]; then
+    if [ ! -r "$client_file" ] || [ -z "$(find -L "$client_file" \( -user 0 -o -user "$(id -u)" \) ! -perm -002 2>/dev/null)" ]; then
         fail $USAGE "guard.sh: $client_file must be readable, belong to you or root, and not be world-writable"
     fi
     listed=$(split_urls "$(file_value BATON_ENDPOINT)")
