@@ -4,7 +4,7 @@ if(NOT CMAKE_SOURCE_DIR STREQUAL CMAKE_CURRENT_SOURCE_DIR)
 endif()
 
 cmake_minimum_required(VERSION 3.25...4.4)
-project(baton VERSION 1.1.0 LANGUAGES C)
+project(baton VERSION 1.2.0 LANGUAGES C)
 
 set(CMAKE_C_STANDARD 11)
 set(CMAKE_C_EXTENSIONS ON) # POSIX and GNU calls of glibc

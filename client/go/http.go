@@ -179,7 +179,7 @@ func (s *session) send(ctx context.Context, endpoint string, req request, onCont
 	if err != nil {
 		return nil, &failure{why: err.Error()}
 	}
-	outgoing.Header.Set("User-Agent", "baton-go/1.1.0")
+	outgoing.Header.Set("User-Agent", "baton-go/1.2.0")
 	if body != nil {
 		outgoing.Header.Set("Content-Type", "application/json")
 	}
