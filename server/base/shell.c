@@ -9,10 +9,14 @@ void shell_append_word(struct buffer *text, struct slice word)
     for (size_t i = 0; i < word.len; i++) {
         needs_quotes |= memchr(safe, word.base[i], sizeof safe - 1) == NULL;
     }
-    buffer_append(text, "'", needs_quotes ? 1 : 0);
+    if (!needs_quotes) {
+        buffer_append_slice(text, word);
+        return;
+    }
+    buffer_append(text, "'", 1);
     for (size_t i = 0; i < word.len; i++) {
         buffer_append(text, "'\\'", word.base[i] == '\'' ? 3 : 0);
         buffer_append(text, &word.base[i], 1);
     }
-    buffer_append(text, "'", needs_quotes ? 1 : 0);
+    buffer_append(text, "'", 1);
 }

@@ -90,9 +90,10 @@ static bool looks_like_option(struct slice word)
 
 static void append_option(void *line, const char *name, struct slice value)
 {
-    buffer_printf(line, " --%s", name);
+    buffer_append_slice(line, slice_of(" --"));
+    buffer_append_slice(line, slice_of(name));
     if (slice_is_present(value)) {
-        buffer_printf(line, looks_like_option(value) ? "=" : " ");
+        buffer_append(line, looks_like_option(value) ? "=" : " ", 1);
         shell_append_word(line, value);
     }
 }
@@ -109,7 +110,7 @@ static void append_argument(struct buffer *line, const struct advised_action *ac
     buffer_append_slice(&word, action->group);
     buffer_append_slice(&word, action->node);
     if (word.len > 0) {
-        buffer_printf(line, looks_like_option(buffer_slice(&word)) ? " -- " : " ");
+        buffer_append_slice(line, slice_of(looks_like_option(buffer_slice(&word)) ? " -- " : " "));
         shell_append_word(line, buffer_slice(&word));
     }
     buffer_close(&word);
@@ -121,7 +122,8 @@ void advised_action_render(const struct advised_action *action, struct buffer *l
         buffer_printf(line, "systemctl start batond # on the host of %.*s", SLICE_PRINT(action->node));
         return;
     }
-    buffer_printf(line, "baton %s", verbs[action->verb]);
+    buffer_append_slice(line, slice_of("baton "));
+    buffer_append_slice(line, slice_of(verbs[action->verb]));
     append_argument(line, action);
     if (action->token != 0) {
         buffer_printf(line, " %" PRIu64, action->token);

@@ -75,6 +75,9 @@ struct occurrence_key occurrence_key_of(struct slice name, uint32_t rules_versio
 
 bool occurrence_is_same(struct slice a, struct slice b)
 {
+    if (slice_equal(a, b)) { /* spares the parsing */
+        return true;
+    }
     struct occurrence_key key_a = occurrence_key_of(a, RULES_VERSION_ISO_8601);
     struct occurrence_key key_b = occurrence_key_of(b, RULES_VERSION_ISO_8601);
     return occurrence_key_equal(&key_a, &key_b);

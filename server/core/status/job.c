@@ -273,11 +273,16 @@ static struct retry_facts find_retry(struct derivation *derivation, const struct
     return retry_find_facts(derivation, name_copy_get(id), cause->holder);
 }
 
-static uint64_t find_seen_token(const struct derivation *derivation, const struct job_status *status)
+/* Call this once `status->cause.retry` is set. */
+static uint64_t find_seen_token(const struct derivation *derivation, const struct job_summary *summary,
+                                const struct job_status *status)
 {
     if (status->cause.kind == CAUSE_OVERDUE && status->cause.n_others > 0) { /* only the overdue hosts need a run */
         int64_t on_time_wall_ms = derivation->now.wall_ms - (int64_t)status->cause.expected_ms;
         return job_find_seen_token_before(derivation->table, status->id, on_time_wall_ms);
+    }
+    if (!summary->is_rolling && status->state == JOB_FAILING && !cause_is_double_runs(status->cause.kind)) {
+        return status->cause.retry.seen_token; /* these facts are about the same schedule */
     }
     bool may_need_trigger = status->state == JOB_FAILING || slice_is_present(status->halt.host);
     return may_need_trigger ? job_find_seen_token(derivation->table, status->id) : 0;
@@ -391,7 +396,7 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
     if ((status->state == JOB_FAILING && !cause_is_double_runs(status->cause.kind)) || status->state == JOB_STUCK) {
         status->cause.retry = find_retry(&derivation, summary, status);
     }
-    status->seen_token = find_seen_token(&derivation, status);
+    status->seen_token = find_seen_token(&derivation, summary, status);
     status->lacks_seen_triggers = table->numbers.rules_version < RULES_VERSION_SEEN_TRIGGERS;
     status->absent_host = status->state == JOB_NO_HOST ? find_absent_host(table, summary) : (struct job_host){0};
     status->absent_host_drain =

@@ -70,10 +70,12 @@ struct constraints job_constraints(const struct lock_table *table, struct slice 
     struct constraints in_force = {.job = job, .reboots = own->reboots, .staging = own->staging, .stage = own->stage};
     for (uint64_t key = 0; key <= 1 && !pools_are_empty(table); key++) {
         take_lower_parallel(table, &in_force, first_constraints(table, (struct pool){POOL_PARALLEL, job, key}));
-        take_fewer_failures(table, &in_force, first_constraints(table, (struct pool){POOL_HALTING, job, key}));
     }
     if (in_force.parallel == 0) {
         return *own;
+    }
+    for (uint64_t key = 0; key <= 1; key++) {
+        take_fewer_failures(table, &in_force, first_constraints(table, (struct pool){POOL_HALTING, job, key}));
     }
     take_lower_parallel(table, &in_force, own);
     if (in_force.halts) {
