@@ -270,12 +270,15 @@ processes() (
 
 # Sets $work to the session's processes, or fails if none is left. While the first of them lives, it reads only that one's file.
 # It searches twice, because a search misses a process that forks and exits meanwhile. A `sleep`, as a watchdog leaves it, is no
-# work: a shell that waits for it counts itself.
+# work: a shell that waits for it counts itself. After a failure, $found has any such `sleep`.
 has_work() {
     for pattern in "${work%% *}" '[0-9]*' '[0-9]*'; do
-        work=$(processes "$pattern" | LC_ALL=C grep -v '^[0-9]* (sleep) ')
+        found=$(processes "$pattern")
+        [ -n "$found" ] || continue
+        work=$(printf '%s\n' "$found" | LC_ALL=C grep -v '^[0-9]* (sleep) ')
         [ -z "$work" ] || return 0
     done
+    work=
     return 1
 }
 
@@ -336,6 +339,7 @@ watch_background() {
         [ "$(now_ms)" -lt "$limit_ms" ] || give_up $TOO_LONG max_runtime 'an hour has passed' "$what"
         keep_lock "$what"
     done
+    [ -n "$found" ] || return 0
     # Not stop_all, which would also kill any work that the search has missed.
     for leftover in $(processes '[0-9]*' | LC_ALL=C sed -n 's/^\([0-9]*\) (sleep) .*/\1/p'); do
         kill -KILL "$leftover" 2>/dev/null
