@@ -293,9 +293,9 @@ static int64_t first_worth_asking(const struct job_state *job_state, const struc
     return MIN(first_s, latest_s);
 }
 
-/* Whether an agent that has just started must read the ledger before it requests this firing. There are two cases:
+/* Whether an agent that was off or suspended must read the ledger before it requests this firing. There are two cases:
  * - The job's windows overlap, so an older firing may still be open, and has to go first.
- * - The firing is late, and only the ledger can show what became of it before the agent started. A pause may have
+ * - The firing is late, and only the ledger can show what became of it meanwhile. A pause may have
  *   skipped it. Or it was waiting for a constraint or a `limit`, and has to keep waiting even if the host is drained.
  *   This case doesn't apply to a job that is rolling or waits for its whole `window`. */
 static bool depends_on_ledger(const struct pending *pending, int64_t late_ms)
@@ -317,6 +317,7 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
     if (first_s != planned_s || (late_ms > on_time_ms(job_state->job) && !config_job_catches_up(job_state->job))) {
         plan_after(job_state, MAX(first_s - 1, planned_s));
         job_state->dealt_from_s = job_state->dealt_to_s = 0; /* so that `job_state_resume` may still take it up */
+        job_state->knows_ledger = false;
         return drop(job_state, planned_s, SKIP_MISSED,
                     first_s > pending.ends_s ? ", and the firings that followed it" : "", miss);
     }
@@ -331,7 +332,7 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
     if (pending.may_predate_schedule && job_state->is_declared && predates_schedule(job_state, planned_s * SECOND_MS)) {
         return drop_predating(planned_s, miss);
     }
-    bool awaits_ledger = !job_state->was_ever_declared && depends_on_ledger(&pending, late_ms);
+    bool awaits_ledger = !job_state->knows_ledger && depends_on_ledger(&pending, late_ms);
     pending.is_catch_up =
         (pending.may_predate_schedule && !job_state->is_declared) || awaits_ledger || job_state->job->legacy_id != NULL;
     return pending_add(job_state, &pending, now) == NULL &&
@@ -399,7 +400,7 @@ uint64_t job_state_wake_ms(const struct job_state *job_state, const struct momen
 
 bool job_state_declared(struct job_state *job_state, int64_t changed_ms, struct job_state_miss *miss)
 {
-    job_state->is_declared = job_state->was_ever_declared = true;
+    job_state->is_declared = job_state->knows_ledger = true;
     job_state->changed_ms = changed_ms;
     for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
         if (pending->is_catch_up && pending->may_predate_schedule &&
@@ -448,7 +449,7 @@ static bool is_worth_resuming(const struct config_job *job, enum job_state_progr
     }
 }
 
-/* Returns how late the firing at `planned_s` may be for an agent that has just started to request it, whatever
+/* Returns how late the firing at `planned_s` may be for an agent that was off or suspended to request it, whatever
  * `is_worth_resuming` says. A pause is meant to skip the firing, so it leaves only the time until a running agent would
  * have sent its first request and used up its `wait`. */
 static int64_t grace_ms(struct job_state *job_state, int64_t planned_s, enum job_state_progress progress)

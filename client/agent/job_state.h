@@ -57,7 +57,7 @@ struct job_state {
     /* The wait for a response to the latest declaration is over: the service has accepted or refused it, or the agent
      * has given up waiting. */
     bool is_declared;
-    bool was_ever_declared;
+    bool knows_ledger; /* the ledger was read since the agent started, and since the job last missed a firing */
     /* If a refusal names a group or parent that the job doesn't have on this host, the agent declares the job again
      * (request.c). It does not do so another time before this instant, on CLOCK_BOOTTIME. */
     uint64_t trusted_until_ms;

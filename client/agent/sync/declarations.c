@@ -283,6 +283,20 @@ void declarations_resume(struct sync *sync)
     declarations_confirm(sync);
 }
 
+void declarations_reread(struct sync *sync, const json_t *schedules)
+{
+    struct declarations *declarations = &sync->declarations;
+    for (size_t i = 0; i < json_array_size(schedules); i++) {
+        const char *schedule = json_string_value(json_array_get(schedules, i));
+        const json_t *index = json_object_get(declarations->indexes, schedule);
+        if (index != NULL) {
+            (void)json_object_del(declarations->resumed, schedule);
+            declarations->list[json_integer_value(index)].is_answered = false;
+            agenda_set(&declarations->due, (size_t)json_integer_value(index), 0);
+        }
+    }
+}
+
 void declarations_repeat(struct sync *sync)
 {
     declarations_confirm(sync);
@@ -385,25 +399,6 @@ static int64_t wall_now_s(const struct sync *sync)
     return (int64_t)(clock_wall_ms() / 1000);
 }
 
-/* Has the ledger read until it includes all firings up to `until_s`. */
-static void reread_soon(struct sync *sync, size_t index, int64_t until_s)
-{
-    struct declarations *declarations = &sync->declarations;
-    (void)json_object_set_new(declarations->incomplete, declarations->list[index].schedule, json_integer(until_s));
-    agenda_set(&declarations->rereads_due, index, 0);
-}
-
-void declarations_reread(struct sync *sync, const json_t *schedules)
-{
-    for (size_t i = 0; i < json_array_size(schedules); i++) {
-        const char *schedule = json_string_value(json_array_get(schedules, i));
-        const json_t *index = json_object_get(sync->declarations.indexes, schedule);
-        if (index != NULL) {
-            reread_soon(sync, (size_t)json_integer_value(index), wall_now_s(sync));
-        }
-    }
-}
-
 /* Reads a schedule's history, and notes in `resumed` that this is done. It must precede the declaration, which may
  * change the cron expression and thereby drop the ledger's open records. Returns false if all requests have to back
  * off.
@@ -421,13 +416,14 @@ static bool read_history(struct sync *sync, const struct declaration *declaratio
     }
     (void)json_object_set_new(sync->declarations.resumed, schedule, json_true());
     if (cursor_s <= now_s) {
-        reread_soon(sync, index_of(sync, declaration), now_s);
+        (void)json_object_set_new(sync->declarations.incomplete, schedule, json_integer(now_s));
+        agenda_set(&sync->declarations.rereads_due, index_of(sync, declaration), 0);
     }
     return true;
 }
 
 /* Reads one incomplete ledger again, if that is due. Returns the time at which to call it again. Only the firings up
- * to the time in `incomplete` matter, because the loop plans the later ones itself. */
+ * to the first read matter, because the loop plans the later ones itself. */
 static uint64_t reread_next(struct sync *sync)
 {
     struct declarations *declarations = &sync->declarations;

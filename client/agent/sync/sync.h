@@ -127,7 +127,8 @@ void sync_amend_heartbeat(struct sync *sync, json_t *fields); /* see heartbeat_a
 /* Declares `schedule` again if it is configured, and otherwise withdraws it. Call it when the service's timetable may
  * differ from the agent's configuration. */
 void sync_reconcile(struct sync *sync, const char *schedule);
-/* Sends SYNC_OPEN for each firing of `schedule` that is still open, as after the agent's start. */
+/* Sends SYNC_OPEN for each firing of `schedule` that is still open, and then SYNC_DECLARED, as after the agent's
+ * start. */
 void sync_reread(struct sync *sync, const char *schedule);
 
 int sync_fd(const struct sync *sync);                          /* readable when there is a notice */

@@ -38,7 +38,7 @@ struct declarations {
     struct agenda due;         /* when to send each declaration */
     struct agenda rereads_due; /* when to read each ledger again; never unless the schedule is in `incomplete` */
     json_t *resumed;           /* the set of schedules whose ledger was read */
-    json_t *incomplete;        /* those to read again; maps each to the time, in s, up to which firings are needed */
+    json_t *incomplete;        /* those whose ledger lacked due firings; maps each to the time of that read, in s */
     json_t *withdrawals;       /* timetables to withdraw: an array of [holder, schedule] */
     json_t *legacy;            /* maps each legacy id to its `legacy` object (see sync_configure) */
     bool needs_lookup;         /* the legacy ids must be looked up before anything is declared or withdrawn */

@@ -181,6 +181,17 @@ SCENARIO(a_host_that_was_suspended_catches_up_as_after_a_restart)
     expect_runs("backup 03:00 on a at 03:20..03:20:10");
 }
 
+SCENARIO(a_host_that_was_suspended_catches_up_in_order)
+{
+    agent_start("a", "jobs: [{job: patch, cron: '0 * * * *', window: 3h, hosts: each, shell: work 1m}]");
+    advance_to("02:59");
+    machine_freeze(host("a"), true);
+    advance_to("05:20");
+    machine_freeze(host("a"), false);
+    advance_to("05:30");
+    expect_runs("patch@a 03:00 on a at 05:20..05:20:10", "patch@a 04:00 on a next", "patch@a 05:00 on a next");
+}
+
 SCENARIO(a_turn_whose_request_was_rejected_is_asked_for_again_after_the_repair)
 {
     struct agent *a = agent_start("a", PATCH("window: 1h, ttl: 20s, margin: 1s"));
