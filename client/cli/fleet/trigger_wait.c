@@ -58,37 +58,6 @@ static bool is_closed(const json_t *firing)
     return !result_has_string(firing, "state", "open") && !result_has_string(firing, "state", "running");
 }
 
-/* If the trigger, or a host's turn in it, was missed while it shared a run, returns the other firing's name. */
-static json_t *find_missed_share(const json_t *trigger)
-{
-    const json_t *hosts = json_object_get(trigger, "hosts");
-    json_t *name = result_has_string(trigger, "state", "missed") ? json_object_get(trigger, "shares_run_with") : NULL;
-    for (size_t i = 0; i < json_array_size(hosts) && name == NULL; i++) {
-        name = find_missed_share(json_array_get(hosts, i));
-    }
-    return name;
-}
-
-/* Like `firing_read`. But a shared run can outlast the trigger's window, and its success still counts for the trigger.
- * Until that run has ended, this returns the firing that it belongs to. */
-static json_t *firing_poll(struct request *request, const json_t *opened, bool is_round, long delay_ms)
-{
-    json_t *trigger = firing_read(request, opened, is_round, delay_ms);
-    json_t *name = find_missed_share(trigger);
-    if (name == NULL) {
-        return trigger;
-    }
-    json_t *wanted = json_pack("{s:O}", "occurrence", name);
-    json_t *shared = firing_read(request, wanted, is_round, 0);
-    json_decref(wanted);
-    json_decref(trigger);
-    if (shared == NULL || !is_closed(shared)) {
-        return shared;
-    }
-    json_decref(shared);
-    return firing_read(request, opened, is_round, 0); /* the run may have succeeded since the first read */
-}
-
 /* Whether a host has skipped the firing or could not start it. Such a firing stays open until its window ends. */
 static bool is_given_up(const json_t *firing)
 {
@@ -121,6 +90,47 @@ static const json_t *host_blocked(const json_t *round)
     return host == NULL && field_number(round, "skipped") == field_number(round, "total")
                ? host_waiting_for(round, "drained")
                : host;
+}
+
+/* Whether the firing is running. Between two turns of a round, the next host only waits for a slot or a stage. */
+static bool is_under_way(const json_t *firing, bool is_round)
+{
+    if (!is_round) {
+        return result_has_string(firing, "state", "running");
+    }
+    return field_number(firing, "running") > 0 || host_waiting_for(firing, "group_full") != NULL ||
+           host_waiting_for(firing, "stage") != NULL;
+}
+
+/* If the trigger, or a host's turn in it, was missed while it shared a run, returns the other firing's name. */
+static json_t *find_missed_share(const json_t *trigger)
+{
+    const json_t *hosts = json_object_get(trigger, "hosts");
+    json_t *name = result_has_string(trigger, "state", "missed") ? json_object_get(trigger, "shares_run_with") : NULL;
+    for (size_t i = 0; i < json_array_size(hosts) && name == NULL; i++) {
+        name = find_missed_share(json_array_get(hosts, i));
+    }
+    return name;
+}
+
+/* Like `firing_read`. But a shared run can outlast the trigger's window, and its success still counts for the trigger.
+ * While that run is under way, this returns the firing that it belongs to. */
+static json_t *firing_poll(struct request *request, const json_t *opened, bool is_round, long delay_ms)
+{
+    json_t *trigger = firing_read(request, opened, is_round, delay_ms);
+    json_t *name = find_missed_share(trigger);
+    if (name == NULL) {
+        return trigger;
+    }
+    json_t *wanted = json_pack("{s:O}", "occurrence", name);
+    json_t *shared = firing_read(request, wanted, is_round, 0);
+    json_decref(wanted);
+    json_decref(trigger);
+    if (shared == NULL || is_under_way(shared, is_round)) {
+        return shared;
+    }
+    json_decref(shared);
+    return firing_read(request, opened, is_round, 0); /* the run may have succeeded since the first read */
 }
 
 /* Whether the result of the round is known: no host is running, and either none is waiting or a failure has halted the

@@ -54,15 +54,34 @@ SCENARIO(wait_follows_a_shared_run_that_outlasts_the_window_of_the_trigger)
 
 SCENARIO(wait_follows_a_shared_round_that_outlasts_the_window_of_the_trigger)
 {
-    const char *yaml = "jobs: [{job: roll, " NIGHTLY ", hosts: each, shell: work 50m}]";
+    const char *yaml = "jobs: [{job: roll, " NIGHTLY ", hosts: each, pause: 5m, shell: work 50m}]";
     agent_start("a", yaml);
     agent_start("b", yaml);
     agent_start("c", yaml);
     advance_to("03:05");
     struct process *follower = baton_start("office", "trigger roll --seen 0 --wait");
     advance_to("06:00");
-    expect_exit(follower, 0, "05:30..05:31");
+    expect_exit(follower, 0, "05:40..05:41");
     expect_int(execution_count("work"), 3);
+}
+
+SCENARIO(wait_ends_with_the_window_of_the_trigger_if_the_shared_firing_never_starts)
+{
+    program_install("a", "is-replica", 0, 0);
+    struct agent *a =
+        agent_start("a", "jobs: [{job: report, " NIGHTLY ", skip_if: is-replica, shell: work 1m},"
+                         "       {job: check, " NIGHTLY ", only_if: 'false', shell: work 1m},"
+                         "       {job: roll, " NIGHTLY ", hosts: each, only_if: 'false', shell: work 1m}]");
+    advance_to("03:02");
+    agent_stop(a);
+    advance_to("03:05");
+    struct process *skipped = baton_start("office", "trigger report --seen 0 --wait");
+    struct process *declined = baton_start("office", "trigger check --seen 0 --wait");
+    struct process *round = baton_start("office", "trigger roll --seen 0 --wait");
+    advance_to("04:10");
+    expect_exit(skipped, 1, "04:05..04:06");
+    expect_exit(declined, 1, "04:05..04:06");
+    expect_exit(round, 1, "04:05..04:06");
 }
 
 /* The host that waits for the firing has no part in the run of the trigger. */
