@@ -1,6 +1,6 @@
 /* Computes the number that an advised trigger carries in `--seen`: the highest fencing token among a job's successful
- * runs and its triggers. When the trigger is applied, the lock table knows that anything higher came after the advice.
- * Failed runs are left out, so that the advice stays the same while a job keeps failing. */
+ * runs and its open triggers. When the trigger is applied, the lock table knows that anything higher came after the
+ * advice. Failed runs are left out, so that the advice stays the same while a job keeps failing. */
 #include "base/min_max.h"
 #include "core/model/ledger.h"
 #include "core/status/parts.h"
@@ -26,7 +26,7 @@ static void seen_token_raise(void *arg, struct derivation *derivation, uint32_t 
     }
     for (size_t i = 0; ledger_reach(draft, i); i++) {
         const struct firing_image *record = &draft->firings[i];
-        *seen_token = MAX(*seen_token, record->trigger);
+        *seen_token = MAX(*seen_token, firing_is_closed(record) ? 0 : record->trigger);
         *seen_token = MAX(*seen_token, record->state == FIRING_SUCCEEDED ? record->token : 0);
     }
 }

@@ -132,7 +132,7 @@ SCENARIO(a_host_that_shuts_down_for_good_is_not_among_the_remaining)
     expect_advised("baton trigger patch@a --seen 0");
     baton_ok("trigger patch");
     advance_to("04:15");
-    expect_advised("baton trigger patch@a --seen 2");
+    expect_advised("baton trigger patch@a --seen 0");
 }
 
 SCENARIO(a_stopped_host_that_has_missed_its_turn_is_not_among_the_remaining)

@@ -44,6 +44,8 @@ SCENARIO(only_the_overdue_hosts_of_a_rolling_job_run)
     advance_to("03:01");
     baton_ok("pause sync@a --for 30h");
     baton_ok("pause sync@b --for 30h");
+    advance_to("04:00+1d");
+    baton_ok("trigger sync@a"); /* is missed, and has a higher number than c's last success */
     advance_to("09:05+1d");
     paste(advised_trigger("sync", "sync"));
     expect_text(attempts_of("sync@a"), "a succeeded, a succeeded");
