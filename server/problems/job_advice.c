@@ -4,10 +4,11 @@
 #include "problems/job_rules.h"
 #include "problems/trigger_filter.h"
 
-/* The rules about hosts come first. Returns NULL past the last rule. */
+static const struct rule *const tables[] = {job_host_rules, job_run_rules}; /* the rules about hosts come first */
+
+/* Returns NULL past the last rule. */
 static const struct rule *rule_at(size_t position)
 {
-    const struct rule *const tables[] = {job_host_rules, job_run_rules};
     for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++) {
         for (const struct rule *rule = tables[i]; rule->name != NULL; rule++) {
             if (position-- == 0) {
@@ -20,10 +21,11 @@ static const struct rule *rule_at(size_t position)
 
 static const struct rule *rule_find(const struct job_status *job)
 {
-    const struct rule *rule;
-    for (size_t position = 0; (rule = rule_at(position)) != NULL; position++) {
-        if ((rule->scope == ANY_STATE || is_failing(job)) && rule->applies(job)) {
-            return rule;
+    for (size_t i = 0; i < sizeof tables / sizeof tables[0]; i++) {
+        for (const struct rule *rule = tables[i]; rule->name != NULL; rule++) {
+            if ((rule->scope == ANY_STATE || is_failing(job)) && rule->applies(job)) {
+                return rule;
+            }
         }
     }
     return NULL;
