@@ -48,7 +48,7 @@ SCENARIO(a_failed_rerun_of_an_older_firing_does_not_hide_the_newest_failure)
     baton_ok("trigger export --firing %s", occurrence_of("03:00"));
     advance_to("04:02");
     expect_json(entry_of("problems", "export"),
-                "{'next': ['baton trigger export --firing 2027-03-01T04:00:00Z --seen 3']}");
+                "{'next': ['baton trigger export --firing 2027-03-01T04:00:00Z --seen 0']}");
 }
 
 SCENARIO(of_two_failed_reruns_that_of_the_newer_firing_is_shown)

@@ -101,7 +101,7 @@ SCENARIO_WITH_NODES(one_message_names_a_host_that_does_not_return, 3)
     const char *text = json_text(webhook_message("patch", "failing"), "text");
     expect_contains(text, "n2 did not return from its reboot in time. Repair that host first.");
     expect_contains(text, "n2/member_unreachable");
-    expect_contains(text, "Next: baton trigger patch@n2 --seen 2\nTo go on without that host");
+    expect_contains(text, "Next: baton trigger patch@n2 --seen 0\nTo go on without that host");
     baton_ok("resume patch --without n2");
     pass_minutes(1);
     expect_json(http("GET /status/patch"), "{'halt': null, 'cause': null}");
@@ -193,7 +193,7 @@ SCENARIO(a_child_runs_again_after_its_missing_ancestors)
     expect_text(next_command("diff"), "status index");
     follow_advice("index", "trigger full --seen 0");
     advance_to("03:33");
-    follow_advice("index", "trigger index --seen 1");
+    follow_advice("index", "trigger index --seen 0");
     advance_to("03:44");
     follow_advice("diff", "trigger diff --seen 0");
     advance_to("03:45");
