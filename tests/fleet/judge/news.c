@@ -246,6 +246,29 @@ static bool problem_is_shown_throughout(const struct history *history, const str
     return true;
 }
 
+/* Whether the job was green between two probes: the drain of a host ended its problem before the message at `at_ms`,
+ * and a run failed after that message. Excuse: drained-host. */
+static bool job_was_green_between_probes(const struct history *history, int index, int64_t at_ms)
+{
+    const struct job *job = &history->jobs[index];
+    const struct probe *next = &history->probes[probes_search(history, at_ms)];
+    for (size_t i = 0; i < job->grant_count; i++) {
+        const struct grant *grant = job->grants[i];
+        const struct run *run = grant->run;
+        bool has_failed =
+            run->unlocked_ms > at_ms && run->unlocked_ms <= next->at_ms && run->recorded_success_ms > run->unlocked_ms;
+        for (int host = 0; has_failed && grant->spec != NULL && grant->spec->is_rolling && host < MACHINES_MAX;
+             host++) {
+            const struct spans drained = history->hosts[host].drained.surely;
+            if (spans_contain(job->members[host].listed.surely, at_ms) && spans_contain(drained, at_ms) &&
+                !spans_contain(drained, next[-1].at_ms)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* Excuse: between-probes. */
 static void thread_judge_recovery(const struct verdict *verdict, struct thread thread)
 {
@@ -258,6 +281,9 @@ static void thread_judge_recovery(const struct verdict *verdict, struct thread t
         return;
     }
     struct breach breach = breach_make_for_notice(history, "6.false-recovery", last, problem.at_ms);
+    if (breach.job != NONE && job_was_green_between_probes(history, breach.job, last.at_ms)) {
+        return;
+    }
     /* A host's return is announced at once, so the host can be up and down again between two probes. */
     if (breach.machine == NONE || !spans_touch(history->hosts[breach.machine].connected, span.from_ms, span.to_ms)) {
         verdict_report(verdict, &breach,

@@ -1459,6 +1459,17 @@ static void failing_job_is_said_to_recover(struct builder *builder, bool is_brok
     add_message(builder, 105, "ok", false);
 }
 
+static void drain_ends_problem_between_probes(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_message(builder, 61, "failing", false);
+    add_probes(builder, 61, 105, "failing", "exit_code");
+    add_action(builder, is_broken ? 100 : 104, VERB_DRAIN, NONE, B);
+    add_message(builder, 105, "ok", false);
+    add_run(builder, JOB, B, 90, 106, COMMAND_FAILED);
+    add_probes(builder, 106, 120, "failing", "exit_code");
+}
+
 static void add_node_probes(struct builder *builder, int from, int to, const char *node, const char *code)
 {
     struct finding *finding = add_probes(builder, from, to, "degraded", code)->findings;
@@ -1668,6 +1679,7 @@ static const struct test_case cases[] = {
     CASE(reminder_is_no_announcement, "6.problem-repeated", "job"),
     CASE(host_outage_is_repeated, "6.problem-repeated", "host"),
     CASE(failing_job_is_said_to_recover, "6.false-recovery", "job"),
+    CASE(drain_ends_problem_between_probes, "6.false-recovery", "job"),
     CASE(worse_problem_is_called_recovery, "6.false-recovery", "cluster"),
     CASE(older_fault_shows_again, "6.false-recovery", "cluster"),
 };
