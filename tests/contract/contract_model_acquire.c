@@ -720,7 +720,8 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
         firing->is_given_up = gives_up;
         schedule->timetable.idle_since_s = 0;
     }
-    if (is_awaited && drain_outlasts_pause(model, schedule, terms, reason, firing)) {
+    bool is_twin = firing != NULL && firing != model_ledger_find(schedule, terms->occurrence);
+    if (is_awaited && !is_twin && drain_outlasts_pause(model, schedule, terms, reason, firing)) {
         firing->reason = reason;
     }
     if (is_awaited &&
