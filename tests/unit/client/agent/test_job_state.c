@@ -394,6 +394,8 @@ static void test_after_a_pause_each_firing_within_its_window_starts(void **state
     expect_at(&scene, "start", 0);
     pass(&scene, 45, 0);
     expect_at(&scene, "skip missed", 10);
+    expect(&scene, "", 0); /* an older firing may still be open, so the ledger is read first */
+    declare(&scene, 0);
     expect_at(&scene, "start", 30);
     expect_at(&scene, "start", 40);
     expect(&scene, "", 0);
