@@ -686,8 +686,8 @@ static bool drain_outlasts_pause(struct contract_model *model, const struct cont
         return false;
     }
     struct contract_answer undrained = {0};
-    return model_refuse_for_parents(model, &terms->turn, &undrained) == NULL ||
-           model_text_equal(undrained.notes.blocked_by, "dependency");
+    return terms->turn.is_retry || model_refuse_for_parents(model, &terms->turn, &undrained) == NULL ||
+           (undrained.notes.blocked_by != NULL && model_text_equal(undrained.notes.blocked_by, "dependency"));
 }
 
 static void record_refusal(struct contract_model *model, const struct terms *terms,
