@@ -245,6 +245,7 @@ struct overdue_hosts {
     size_t n;
     struct overdue longest;
     int64_t all_since_wall_ms; /* since when all `n` hosts have been overdue */
+    uint64_t seen_token;       /* for a trigger of these hosts, which leaves out the hosts that have succeeded later */
     struct name_copy id;
     struct name_copy host;
 };

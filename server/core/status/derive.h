@@ -164,10 +164,9 @@ struct pending_run schedule_find_pending_run(struct derivation *derivation, stru
 
 /* ---- seen_token.c ---- */
 
+uint64_t schedule_find_seen_token(struct schedule_draft *draft);
 /* For a rolling job, the result covers all hosts. Overwrites `table->other`. */
 uint64_t job_find_seen_token(struct lock_table *table, struct slice id);
-/* Leaves out the hosts that have succeeded after `on_time_wall_ms`, so that the trigger doesn't run them again. */
-uint64_t job_find_seen_token_before(struct lock_table *table, struct slice id, int64_t on_time_wall_ms);
 
 /* ---- notes.c ---- */
 

@@ -278,8 +278,7 @@ static uint64_t find_seen_token(const struct derivation *derivation, const struc
                                 const struct job_status *status)
 {
     if (status->cause.kind == CAUSE_OVERDUE && status->cause.n_others > 0) { /* only the overdue hosts need a run */
-        int64_t on_time_wall_ms = derivation->now.wall_ms - (int64_t)status->cause.expected_ms;
-        return job_find_seen_token_before(derivation->table, status->id, on_time_wall_ms);
+        return overdue_hosts_of(summary)->seen_token;
     }
     if (!summary->is_rolling && status->state == JOB_FAILING && !cause_is_double_runs(status->cause.kind)) {
         return status->cause.retry.seen_token; /* these facts are about the same schedule */

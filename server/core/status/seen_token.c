@@ -7,41 +7,34 @@
 #include "core/store/draft.h"
 #include "core/store/slab.h"
 
-struct search {
-    int64_t on_time_wall_ms; /* hosts that have succeeded after this time are left out */
-    uint64_t seen_token;
-};
-
-static void seen_token_raise(void *arg, struct derivation *derivation, uint32_t slot)
+uint64_t schedule_find_seen_token(struct schedule_draft *draft)
 {
-    struct search *search = arg;
-    uint64_t *seen_token = &search->seen_token;
-    struct schedule_draft *draft = &derivation->table->other;
-    schedule_unpack(table_schedule_at(derivation->table, slot), draft);
-    if (draft->image.has_success && draft->image.last_success_wall_ms > search->on_time_wall_ms) {
-        return;
-    }
+    uint64_t seen_token = 0;
     for (const struct run_image *run = draft->image.runs; run < draft->image.runs + draft->image.n_runs; run++) {
-        *seen_token = MAX(*seen_token, run_closes_occurrence(run) ? run->token : 0);
+        seen_token = MAX(seen_token, run_closes_occurrence(run) ? run->token : 0);
     }
     for (size_t i = 0; ledger_reach(draft, i); i++) {
         const struct firing_image *record = &draft->firings[i];
-        *seen_token = MAX(*seen_token, firing_is_closed(record) ? 0 : record->trigger);
-        *seen_token = MAX(*seen_token, record->state == FIRING_SUCCEEDED ? record->token : 0);
+        seen_token = MAX(seen_token, firing_is_closed(record) ? 0 : record->trigger);
+        seen_token = MAX(seen_token, record->state == FIRING_SUCCEEDED ? record->token : 0);
     }
+    return seen_token;
 }
 
-uint64_t job_find_seen_token_before(struct lock_table *table, struct slice id, int64_t on_time_wall_ms)
+static void seen_token_raise(void *arg, struct derivation *derivation, uint32_t slot)
 {
-    struct search search = {.on_time_wall_ms = on_time_wall_ms};
-    struct participant_walk walk = {0};
-    name_copy_set(&walk.job, id);
-    participant_walk_step(&walk, &(struct derivation){.table = table}, seen_token_raise, &search);
-    /* If the job has too many hosts for one step, the table's newest token is as safe. It only changes more often. */
-    return walk.is_done ? search.seen_token : table->numbers.next_token - 1;
+    uint64_t *highest = arg;
+    schedule_unpack(table_schedule_at(derivation->table, slot), &derivation->table->other);
+    uint64_t seen_token = schedule_find_seen_token(&derivation->table->other);
+    *highest = MAX(*highest, seen_token);
 }
 
 uint64_t job_find_seen_token(struct lock_table *table, struct slice id)
 {
-    return job_find_seen_token_before(table, id, INT64_MAX);
+    uint64_t seen_token = 0;
+    struct participant_walk walk = {0};
+    name_copy_set(&walk.job, id);
+    participant_walk_step(&walk, &(struct derivation){.table = table}, seen_token_raise, &seen_token);
+    /* If the job has too many hosts for one step, the table's newest token is as safe. It only changes more often. */
+    return walk.is_done ? seen_token : table->numbers.next_token - 1;
 }

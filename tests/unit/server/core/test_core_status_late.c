@@ -7,6 +7,7 @@
 #include <cmocka.h>
 #include <stdio.h>
 
+#include "core/status/derive.h"
 #include "core/store/draft.h"
 #include "core/store/retention.h"
 #include "status_fixture.h"
@@ -202,6 +203,35 @@ static void the_host_that_is_overdue_longest_is_named(void **state)
     fixture_close(&f);
 }
 
+static uint64_t join_and_succeed(struct fixture *f, const char *host, uint64_t every_ms)
+{
+    join_expecting(f, host, every_ms);
+    const char *id = member_id(host, "");
+    uint64_t token = fixture_grant(f, (struct ask){.id = id, .holder = host, .ttl_ms = MINUTE_MS});
+    expect_code(fixture_release(f, id, token, RUN_SUCCEEDED), OUTCOME_DONE);
+    return token;
+}
+
+/* The hosts that are on time take more than one step of the walk, and succeed at the same time as the overdue ones. */
+static void the_seen_token_covers_only_the_overdue_hosts(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    (void)join_and_succeed(&f, "h2", MINUTE_MS);
+    uint64_t token = join_and_succeed(&f, "h1", MINUTE_MS);
+    for (unsigned i = 0; i < STEP_SCHEDULES; i++) {
+        char host[16];
+        (void)snprintf(host, sizeof host, "a%u", i);
+        (void)join_and_succeed(&f, host, HOUR_MS);
+    }
+    entry_at(&f, 40);
+    expect_since(&f, "failing", 30);
+    assert_int_equal(job.cause.n_others, 1);
+    assert_int_equal(job.seen_token, token);
+    fixture_close(&f);
+}
+
 static void a_forgotten_host_is_not_overdue(void **state)
 {
     (void)state;
@@ -387,6 +417,7 @@ int main(void)
         cmocka_unit_test(only_triggers_and_jobs_with_stages_wait_out_a_cooldown),
         cmocka_unit_test(a_firing_without_its_stage_shows_as_missed_once_it_is_lost),
         cmocka_unit_test(the_host_that_is_overdue_longest_is_named),
+        cmocka_unit_test(the_seen_token_covers_only_the_overdue_hosts),
         cmocka_unit_test(a_forgotten_host_is_not_overdue),
         cmocka_unit_test(an_overdue_job_shows_its_own_pause_before_that_of_its_host),
         cmocka_unit_test(a_skipping_host_is_overdue_until_another_succeeds_whatever_it_ran_ahead),
