@@ -245,7 +245,6 @@ struct overdue_hosts {
     size_t n;
     struct overdue longest;
     int64_t all_since_wall_ms; /* since when all `n` hosts have been overdue */
-    uint64_t seen_token;       /* for a trigger of these hosts, which leaves out the hosts that have succeeded later */
     struct name_copy id;
     struct name_copy host;
 };
@@ -444,6 +443,7 @@ struct job_summary {
     size_t n_definition_votes;
     struct overdue_hosts overdue;
     struct overdue_hosts overdue_skipping;
+    uint64_t overdue_seen_token; /* the highest seen token (status/seen_token.c) of the hosts in these two sets */
     /* The following fields combine the values of all parts. */
     uint64_t n_problems[PRECEDENCE_COUNTED + 1];
     struct job_causes causes;

@@ -164,6 +164,7 @@ struct pending_run schedule_find_pending_run(struct derivation *derivation, stru
 
 /* ---- seen_token.c ---- */
 
+/* Covers only this schedule, and unpacks its whole ledger. */
 uint64_t schedule_find_seen_token(struct schedule_draft *draft);
 /* For a rolling job, the result covers all hosts. Overwrites `table->other`. */
 uint64_t job_find_seen_token(struct lock_table *table, struct slice id);

@@ -277,8 +277,8 @@ static struct retry_facts find_retry(struct derivation *derivation, const struct
 static uint64_t find_seen_token(const struct derivation *derivation, const struct job_summary *summary,
                                 const struct job_status *status)
 {
-    if (status->cause.kind == CAUSE_OVERDUE && status->cause.n_others > 0) { /* only the overdue hosts need a run */
-        return overdue_hosts_of(summary)->seen_token;
+    if (status->cause.kind == CAUSE_OVERDUE && overdue_hosts_of(summary)->n > 0) {
+        return summary->overdue_seen_token; /* the trigger then leaves out the hosts that have succeeded later */
     }
     if (!summary->is_rolling && status->state == JOB_FAILING && !cause_is_double_runs(status->cause.kind)) {
         return status->cause.retry.seen_token; /* these facts are about the same schedule */

@@ -155,10 +155,8 @@ static void summary_add_definition(struct job_summary *summary, uint32_t definit
         definition == summary->typical_definition ? summary->n_definition_votes + 1 : summary->n_definition_votes - 1;
 }
 
-static void overdue_hosts_add(struct overdue_hosts *hosts, const struct part *part, const struct overdue *overdue,
-                              uint64_t seen_token)
+static void overdue_hosts_add(struct overdue_hosts *hosts, const struct part *part, const struct overdue *overdue)
 {
-    hosts->seen_token = MAX(hosts->seen_token, seen_token);
     hosts->all_since_wall_ms = MAX(hosts->all_since_wall_ms, overdue->since_wall_ms);
     if (hosts->n++ == 0 || overdue->since_wall_ms < hosts->longest.since_wall_ms) {
         hosts->longest = *overdue;
@@ -176,7 +174,9 @@ static void summary_add_part(struct job_summary *summary, struct lock_table *tab
     summary_add_cause(summary, status, part_severity(precedence, status->state), image);
     if ((flags & PART_ANY_OVERDUE) != 0 && drains_find(table, part.host) == NULL) {
         overdue_hosts_add((flags & PART_OVERDUE) != 0 ? &summary->overdue : &summary->overdue_skipping, &part,
-                          &status->overdue, schedule_find_seen_token(&table->draft));
+                          &status->overdue);
+        uint64_t seen_token = schedule_find_seen_token(&table->draft);
+        summary->overdue_seen_token = MAX(summary->overdue_seen_token, seen_token);
     }
     /* A problem that still counts outranks every repaired one. */
     bool still_counts = precedence == PRECEDENCE_COUNTED && status->history.n_problems > 0;

@@ -203,16 +203,20 @@ static void the_host_that_is_overdue_longest_is_named(void **state)
     fixture_close(&f);
 }
 
-static uint64_t join_and_succeed(struct fixture *f, const char *host, uint64_t every_ms)
+static uint64_t succeed(struct fixture *f, const char *id, const char *host)
 {
-    join_expecting(f, host, every_ms);
-    const char *id = member_id(host, "");
     uint64_t token = fixture_grant(f, (struct ask){.id = id, .holder = host, .ttl_ms = MINUTE_MS});
     expect_code(fixture_release(f, id, token, RUN_SUCCEEDED), OUTCOME_DONE);
     return token;
 }
 
-/* The hosts that are on time take more than one step of the walk, and succeed at the same time as the overdue ones. */
+static uint64_t join_and_succeed(struct fixture *f, const char *host, uint64_t every_ms)
+{
+    join_expecting(f, host, every_ms);
+    return succeed(f, member_id(host, ""), host);
+}
+
+/* The hosts that are on time have the higher tokens, and take more than one step of the walk. */
 static void the_seen_token_covers_only_the_overdue_hosts(void **state)
 {
     (void)state;
@@ -228,6 +232,38 @@ static void the_seen_token_covers_only_the_overdue_hosts(void **state)
     entry_at(&f, 40);
     expect_since(&f, "failing", 30);
     assert_int_equal(job.cause.n_others, 1);
+    assert_int_equal(job.seen_token, token);
+    fixture_close(&f);
+}
+
+static void the_seen_token_covers_only_an_overdue_host_that_runs_the_job_as_a_plain_one(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    declare_with(&f, (struct declared){"job", "h1", .info = {.expected_every_ms = MINUTE_MS}});
+    uint64_t token = succeed(&f, "job", "h1");
+    (void)join_and_succeed(&f, "h2", HOUR_MS);
+    entry_at(&f, 40);
+    expect_since(&f, "failing", 30);
+    assert_true(job.is_caused_by_plain);
+    assert_int_equal(job.seen_token, token);
+    fixture_close(&f);
+}
+
+static void the_seen_token_covers_an_overdue_host_that_skips(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    (void)join_and_succeed(&f, "h1", MINUTE_MS);
+    (void)join_and_succeed(&f, "h2", MINUTE_MS);
+    uint64_t token = join_and_succeed(&f, "h3", MINUTE_MS);
+    tick_all_at(&f, 0);
+    (void)member_ask(&f, "h3", FIRING_REASON_SKIPPED);
+    entry_at(&f, 40);
+    expect_since(&f, "failing", 30);
+    assert_int_equal(summary.overdue_skipping.n, 1);
     assert_int_equal(job.seen_token, token);
     fixture_close(&f);
 }
@@ -418,6 +454,8 @@ int main(void)
         cmocka_unit_test(a_firing_without_its_stage_shows_as_missed_once_it_is_lost),
         cmocka_unit_test(the_host_that_is_overdue_longest_is_named),
         cmocka_unit_test(the_seen_token_covers_only_the_overdue_hosts),
+        cmocka_unit_test(the_seen_token_covers_only_an_overdue_host_that_runs_the_job_as_a_plain_one),
+        cmocka_unit_test(the_seen_token_covers_an_overdue_host_that_skips),
         cmocka_unit_test(a_forgotten_host_is_not_overdue),
         cmocka_unit_test(an_overdue_job_shows_its_own_pause_before_that_of_its_host),
         cmocka_unit_test(a_skipping_host_is_overdue_until_another_succeeds_whatever_it_ran_ahead),
