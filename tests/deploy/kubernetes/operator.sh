@@ -6,7 +6,7 @@ root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd)
 mine=$HOME/$namespace
 . "$root/tests/checks.sh"
 PATIENCE_SECONDS=240
-RELEASE_1_0_0=$(sed -n 's/^1\.0\.0 //p' "$root/tests/upgrade/releases")
+LAST_RELEASE=$(awk 'END { print $2 }' "$root/tests/upgrade/releases")
 mkdir "$mine" && cd "$mine" && ln -s "$root/deploy" deploy || exit
 
 # The pages use the namespace `baton`. These two put the scenario's in its place, and limit each command's time.
@@ -32,7 +32,7 @@ stage() {
 
 # In another shell, because `set -e` has no effect inside the condition of an `if`.
 traced() {
-    bash -e -u -o pipefail -c "$(declare -p root mine namespace PATIENCE_SECONDS RELEASE_1_0_0; declare -f)
+    bash -e -u -o pipefail -c "$(declare -p root mine namespace PATIENCE_SECONDS LAST_RELEASE; declare -f)
         set -E; trap 'echo \"failed: \$BASH_COMMAND\" >&2' ERR; $1"
 }
 
@@ -127,12 +127,12 @@ make_image() {
     tar -c config.json manifest.json layer.tar | ctr images import -
 }
 
-# install_1_0_0 [OPTION...]
-install_1_0_0() {
+# install_last_release [OPTION...]
+install_last_release() {
     make_namespace
     tolerate_node
     mkdir released
-    git -c safe.directory="$root" -C "$root" archive "$RELEASE_1_0_0" deploy | tar -x -C released
+    git -c safe.directory="$root" -C "$root" archive "$LAST_RELEASE" deploy | tar -x -C released
     install_chart released/deploy/helm/baton "$@"
 }
 

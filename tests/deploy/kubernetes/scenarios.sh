@@ -20,9 +20,10 @@ shift
 
 # One image under every name that the charts and the pages use.
 import_image() {
-    local version
+    local version released
+    released=$(awk 'END { print $1 }' "$root/tests/upgrade/releases")
     ctr images import "$built/image.tar" || return
-    for version in 1.0.0 99.0.0 "$(sed -n 's/^version: //p' "$root/deploy/helm/baton/Chart.yaml")"; do
+    for version in "$released" 99.0.0 "$(sed -n 's/^version: //p' "$root/deploy/helm/baton/Chart.yaml")"; do
         ctr images tag --force localhost/baton:latest "localhost/baton:$version" "registry.example.org/baton:$version" || return
     done
 }

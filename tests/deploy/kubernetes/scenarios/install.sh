@@ -46,14 +46,14 @@ scheduled_job_runs_once() {
     ends_as "nightly-$minute" Complete
     grep -F "msg=\"BATON_OCCURRENCE=$(date -u -d "@$((minute * 60))" +%FT%TZ)\"" "nightly-$minute"
     kubectl create job --from=cronjob/nightly "elsewhere-$minute"
-    git -c safe.directory="$root" -C "$root" show "$RELEASE_1_0_0:deploy/kubernetes/cronjob.yaml" |
+    git -c safe.directory="$root" -C "$root" show "$LAST_RELEASE:deploy/kubernetes/cronjob.yaml" |
         sed -e 's/^  name: nightly/  name: released/' -e 's/^  schedule: .*/&\n  suspend: true/' | kubectl apply -f -
     ends_as "elsewhere-$minute" Complete
     grep 'already succeeded' "elsewhere-$minute"
     echo "$minute" >minute
 }
 
-recipe_of_1_0_0_names_the_same_firing() {
+released_recipe_names_the_same_firing() {
     kubectl create job --from=cronjob/released "released-$(cat minute)"
     ends_as "released-$(cat minute)" Complete
     grep 'already succeeded' "released-$(cat minute)"
@@ -93,7 +93,7 @@ notifier_reports() {
 stage 'the chart is installed' installed
 stage 'a new token is accepted without a restart' token_is_reloaded
 stage "the CronJob's firing runs once" scheduled_job_runs_once
-stage 'the recipe of 1.0.0 names the same firing' recipe_of_1_0_0_names_the_same_firing
+stage 'the recipe of the last release names the same firing' released_recipe_names_the_same_firing
 stage 'every manual Job runs' manual_jobs_run
 stage 'a failing command fails its Job' failing_command_fails_its_job
 stage 'the notifier reports that job' notifier_reports

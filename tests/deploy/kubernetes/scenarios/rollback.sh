@@ -1,12 +1,12 @@
 #!/bin/bash
-# A rollback to a revision of the 1.0.0 chart without the membership Deployment: the surplus pods must leave by themselves.
+# A rollback to a revision of the last release's chart without the membership Deployment: the surplus pods must leave by themselves.
 # shellcheck disable=SC2016,SC2034,SC2094,SC2238,SC2317 # commands as the pages have them; functions that `stage` calls
 namespace=rollback
 # shellcheck source=tests/deploy/kubernetes/operator.sh
 . "$(dirname "$0")/../operator.sh"
 
 installed() {
-    install_1_0_0 --set syncMembership=false
+    install_last_release --set syncMembership=false
 }
 
 upgraded_and_scaled_up() {
@@ -21,7 +21,7 @@ rolled_back() {
     lock_is_kept baton-0
 }
 
-stage 'the chart of 1.0.0 is installed' installed
+stage 'the chart of the last release is installed' installed
 stage 'one upgrade brings this chart and two more members' upgraded_and_scaled_up
-stage 'a rollback to 1.0.0 removes them' rolled_back
+stage 'a rollback to the last release removes them' rolled_back
 checks_end

@@ -25,7 +25,7 @@ with_clients() {
     lock_is_kept baton-0 baton-1 baton-2
 }
 
-from_1_0_0() {
+from_last_release() {
     with_clients helm upgrade baton deploy/helm/baton --reuse-values
     sync_pod_is_ready true
 }
@@ -45,8 +45,8 @@ dns_was_stale() {
     [ "${cached%% *}" != "$(field pod/baton-2 .status.podIP)" ]
 }
 
-stage 'the chart of 1.0.0 is installed' install_1_0_0
-stage 'it is upgraded to this chart, and no client notices' from_1_0_0
+stage 'the chart of the last release is installed' install_last_release
+stage 'it is upgraded to this chart, and no client notices' from_last_release
 stage 'the image is upgraded, and no client notices' to_new_image
 [ -n "$DNS_CACHE" ] || stage "the pods became ready while DNS had their old addresses" dns_was_stale
 checks_end
