@@ -67,6 +67,13 @@ static void fill_in(struct slice *text)
     *text = slice_is_present(*text) ? *text : slice_of("made-by-the-node");
 }
 
+/* The service names the holder of an acquire that has none. That fails if the request's constraints need another name. */
+static bool complete_holder(struct api_request *request, struct api_answer *answer)
+{
+    bool needs_holder = request->route == API_ACQUIRE && !slice_is_present(request->command.acquire.holder);
+    return !needs_holder || api_set_holder(request, slice_of("n1"), answer);
+}
+
 /* Does what the service does before it proposes. Whatever the parser accepts of a heartbeat, the table must accept too. */
 static void complete(struct api_request *request, struct arena *arena)
 {
@@ -128,7 +135,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
     }
     arena_init(&arena, LIMIT_REQUEST_BYTES);
     api_answer_init(&answer);
-    if (!api_parse(&input, &arena, &request, &answer)) {
+    if (!api_parse(&input, &arena, &request, &answer) || !complete_holder(&request, &answer)) {
         CHECK(answer.status >= 400 && answer.status < 500);
         check_answer(&answer, JSON_ALLOW_NUL); /* the error may quote a NUL from the request */
     } else if (api_route_kind(request.route) == API_KIND_WRITE) {
