@@ -597,7 +597,7 @@ const struct event_kind event_kinds[] = {
     {"command hangs", condition_begin, condition_end, CONDITION_HANGS, .most_ms = 8 * HOUR_MS},
     {"program missing", condition_begin, condition_end, CONDITION_NO_PROGRAM, .most_ms = 36 * HOUR_MS},
     {"only_if fails", condition_begin, condition_end, CONDITION_DECLINES, .most_ms = 36 * HOUR_MS},
-    {"skip_if skips", condition_begin, condition_end, CONDITION_SKIPS, .most_ms = 36 * HOUR_MS},
+    {"skip_if skips", condition_begin, condition_end, CONDITION_SKIPS, .most_ms = 36 * HOUR_MS, .is_rare = true},
     {"verify fails", condition_begin, condition_end, CONDITION_UNHEALTHY, .hits_checks = true, .most_ms = 12 * HOUR_MS},
     {"reboot_command fails", condition_begin, condition_end, CONDITION_NO_REBOOT, .hits_checks = true,
      .most_ms = 12 * HOUR_MS},

@@ -282,9 +282,11 @@ static bool totals_print(const struct totals *totals, const struct options *opti
         }
     }
     size_t kinds = event_kinds_drawn(options->fleet.seed - 1); /* those that the last seed draws from */
-    bool draws_events = !options->replays && options->fleet.event == NULL;
-    for (size_t kind = 0; seeds >= COVERING_SEEDS && draws_events && kind < kinds; kind++) {
-        if (totals->events[kind] == 0 && !event_kinds[kind].is_rare) {
+    const char *only = options->fleet.event;
+    for (size_t kind = 0; !options->replays && kind < event_kind_count; kind++) {
+        bool is_expected = only != NULL ? strcmp(only, event_kinds[kind].name) == 0
+                                        : seeds >= COVERING_SEEDS && kind < kinds && !event_kinds[kind].is_rare;
+        if (is_expected && totals->events[kind] == 0) {
             printf("FAILED: this event never happened: %s\n", event_kinds[kind].name);
             is_covered = false;
         }

@@ -24,6 +24,8 @@ fi
 "$program" --from 4 --patching "$@" || exit
 # They may never draw the commands that only read.
 "$program" --from 2 --hours 4 --hosts 2 --jobs 6 --nodes 1 --event read "$@" || exit
+# Nor may they ever make skip_if skip, because few jobs have one.
+"$program" --from 1 --hours 6 --hosts 2 --jobs 8 --nodes 1 --event 'skip_if skips' "$@" || exit
 # They have no planned pauses, and no policies.
 "$program" --from 2 --hours 12 --hosts 3 --jobs 8 --nodes 1 --event policy "$@" || exit
 "$program" --from 2 --seeds 3 --hours 12 --hosts 3 --jobs 8 --nodes 1 --event 'planned pause' "$@" || exit
