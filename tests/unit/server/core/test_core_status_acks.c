@@ -411,6 +411,66 @@ static void a_new_failure_ends_an_ack_even_after_its_run_is_forgotten(void **sta
     fixture_close(&f);
 }
 
+/* ---- double runs ---- */
+
+/* "h1" runs the firing at `s`. Then the host runs the job again, under a name that is no instant. */
+static void run_twice(struct fixture *f, int64_t s, const char *host)
+{
+    char name[32] = "";
+    (void)snprintf(name, sizeof name, "batch-%d", (int)s);
+    firings_tick_at(f, s);
+    firings_run(f, s, RUN_SUCCEEDED);
+    uint64_t token = firings_grant(f, (struct firing_ask){.holder = host, .occurrence = name});
+    expect_code(fixture_release(f, "job", token, RUN_SUCCEEDED), OUTCOME_DONE);
+}
+
+/* The host declares its own period, and runs the firing at `s`. */
+static void run_as_side(struct fixture *f, int64_t s, const char *host, int64_t every_s)
+{
+    const struct declaration declaration = {
+        .definition = every((struct timetable_definition){.every_ms = (uint64_t)every_s * 1000})};
+    firings_at(f, s);
+    struct command command =
+        firings_acquire_command(f, (struct firing_ask){.holder = host, .at_s = s, .declaration = &declaration});
+    command.acquire.facts.own = (struct own_firing){T0_S + s - every_s, T0_S + s, T0_S + s + every_s};
+    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
+    expect_code(fixture_release(f, "job", f->outcome.grant.token, RUN_SUCCEEDED), OUTCOME_DONE);
+}
+
+static void an_ack_of_running_twice_outlasts_successes_and_host_names(void **state)
+{
+    (void)state;
+    struct fixture f = {0};
+    firings_open_with(&f, MINUTELY);
+    run_twice(&f, 0, "h2");
+    run_twice(&f, 60, "h2");
+    acknowledge(&f);
+    run_twice(&f, 120, "h3");
+    assert_true(is_acknowledged(&f, "failing"));
+    assert_int_equal(job.cause.kind, CAUSE_RUNS_TWICE);
+    fixture_close(&f);
+}
+
+static void an_ack_of_running_twice_does_not_cover_hosts_with_different_times(void **state)
+{
+    (void)state;
+    struct fixture f = {0};
+    firings_open_with(&f, MINUTELY);
+    run_twice(&f, 0, "h2");
+    run_twice(&f, 60, "h2");
+    acknowledge(&f);
+    run_as_side(&f, 90, "h2", 90);
+    run_as_side(&f, 120, "h1", 120);
+    run_as_side(&f, 180, "h2", 90);
+    run_as_side(&f, 240, "h1", 120);
+    assert_false(is_acknowledged(&f, "failing"));
+    assert_int_equal(job.cause.kind, CAUSE_SIDES);
+    acknowledge(&f);
+    run_as_side(&f, 270, "h3", 90);
+    assert_true(is_acknowledged(&f, "failing"));
+    fixture_close(&f);
+}
+
 /* ---- limits ---- */
 
 /* Skips the fixture's checks, which are too slow for so many hosts. */
@@ -488,6 +548,8 @@ int main(void)
         cmocka_unit_test(an_ack_of_a_failure_does_not_cover_an_earlier_failed_start),
         cmocka_unit_test(a_clock_step_does_not_change_which_failures_are_new),
         cmocka_unit_test(a_new_failure_ends_an_ack_even_after_its_run_is_forgotten),
+        cmocka_unit_test(an_ack_of_running_twice_outlasts_successes_and_host_names),
+        cmocka_unit_test(an_ack_of_running_twice_does_not_cover_hosts_with_different_times),
         cmocka_unit_test(no_ack_holds_with_more_causes_than_fit),
         cmocka_unit_test(the_list_of_acknowledged_jobs_leaves_out_expired_acks),
     };
