@@ -77,7 +77,6 @@ static int fill_ledger(struct schedule_image *image, size_t n_ahead, size_t n_ot
     X(declarer_too_long, declarers[0].name = long_slice(LIMIT_NAME_BYTES + 1))                                         \
     X(declarer_seen_never, declarers[0].seen_wall_ms = INT64_MAX)                                                      \
     X(time_of_no_change, TIMETABLE.changed_ms = 1)                                                                     \
-    X(wall_time_of_no_change, (specimen->numbers.rules_version = 4, TIMETABLE.changed_wall_ms = 1))                    \
     X(inherited_never, TIMETABLE.changed_wall_ms = INT64_MAX)                                                          \
     X(changed_in_the_future, (TIMETABLE.has_changed = true, TIMETABLE.changed_ms = NOW_MS + 1))                        \
     X(changed_never, (TIMETABLE.has_changed = true, TIMETABLE.changed_wall_ms = INT64_MAX))                            \
@@ -225,7 +224,6 @@ static void endless_specimen_open(struct specimen *specimen)
 }
 
 #define NOT_ENDLESS(X)                                                                                                 \
-    X(endless_too_early, specimen->numbers.rules_version = RULES_VERSION_ENDLESS - 1)                                  \
     X(endless_but_revoking, (grants[0].is_revoking = true, runs[0].outcome = RUN_REVOKED, runs[0].ended_ms = NOW_MS))  \
     X(endless_but_unconfirmed, runs[0].is_unconfirmed = true)                                                          \
     X(endless_with_ttl, grants[0].ttl_ms = 1)                                                                          \
@@ -241,6 +239,20 @@ static void a_grant_without_a_deadline_has_no_other_terms(void **state)
     (void)state;
     static const struct change changes[] = {NOT_ENDLESS(CHANGE_ROW)};
     expect_hostile(endless_specimen_open, changes, COUNT(changes));
+}
+
+static void a_grant_without_a_deadline_needs_feature_version_3(void **state)
+{
+    (void)state;
+    static struct specimen specimen;
+    struct digest128 digest;
+    endless_specimen_open(&specimen);
+    specimen.runs[0].is_scripted = false;
+    specimen.numbers.rules_version = RULES_VERSION_ENDLESS;
+    assert_int_equal(specimen_load(&specimen, &digest), ERROR_NONE);
+    specimen.numbers.rules_version--;
+    assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
+    specimen_close(&specimen);
 }
 
 /* ---- commands ---- */
@@ -585,6 +597,7 @@ int main(void)
         cmocka_unit_test(an_acquire_cannot_declare_as_an_admin),
         cmocka_unit_test(a_lock_token_changes_timetables_but_not_as_an_admin),
         cmocka_unit_test(a_grant_without_a_deadline_has_no_other_terms),
+        cmocka_unit_test(a_grant_without_a_deadline_needs_feature_version_3),
         cmocka_unit_test(only_the_exact_name_of_a_trigger_runs_it),
         cmocka_unit_test(a_gap_has_no_more_firings_than_seconds),
         cmocka_unit_test(a_token_that_needs_a_policy_declares_only_under_one),

@@ -97,6 +97,11 @@ static void other_commands_name_their_bad_field(void **state)
     expect_bad_field(&f, "host");
     heartbeat()->report.jobs = TEXT("job");
     expect_bad_field(&f, "jobs");
+    heartbeat()->report.warnings = TEXT("job\n");
+    expect_bad_field(&f, "warnings");
+    heartbeat()->report.rejection = TEXT("why");
+    command.heartbeat.report.rejection_prefixes = TEXT("web*db");
+    expect_bad_field(&f, "rejected_prefix");
     notifier(0)->schedule_id = TEXT("");
     expect_bad_field(&f, "schedule_id");
     notifier(0)->schedule_id = long_slice(LIMIT_NAME_BYTES + 1);

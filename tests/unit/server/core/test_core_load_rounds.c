@@ -84,6 +84,10 @@ static void outlive(struct specimen *specimen)
 #define SINCE_VERSION_11(X)                                                                                            \
     X(outlived_run, outlive(specimen))                                                                                 \
     X(outlived_turn, (record.outlived_ms = 1, record.token = 1, record.holder = TEXT("h1")))                           \
+    X(paused_later, record.is_paused_later = true)                                                                     \
+    X(in_doubt, record.is_in_doubt = true)                                                                             \
+    X(no_result, (record.lacks_result = true, record.state = FIRING_SUCCEEDED, record.reason = FIRING_REASON_NONE))    \
+    X(changed_at_firing, image->timetable.changed_firing_s = T0_S)                                                     \
     X(had_agent, image->timetable.has_had_agent = true)
 SINCE_VERSION_11(CHANGE_DEFINE)
 
@@ -133,6 +137,13 @@ SINCE_VERSION_11(CHANGE_DEFINE)
     X(no_result_but_open, record.lacks_result = true)                                                                  \
     X(outlived_without_report, (runs[0].is_scripted = true, runs[0].outlived_ms = 1))                                  \
     X(outlived_without_run, record.outlived_ms = 1)                                                                    \
+    X(paused_miss, (record.is_paused_later = true, record.state = FIRING_MISSED))                                      \
+    X(unknown_ttl_refusal, record.ttl_refusal = TTL_REFUSAL_TOO_LONG + 1)                                              \
+    X(early_change, image->timetable.changed_firing_s = -1)                                                            \
+    X(late_change, image->timetable.changed_firing_s = FIRING_NEVER_S)                                                 \
+    X(long_refused_holder, image->timetable.ttl_refused_holder = long_slice(LIMIT_NAME_BYTES + 1))                     \
+    X(more_added_than_estimated, grants[0].added_estimate_ms = grants[0].estimate_ms + 1)                              \
+    X(joined_instant, (record.joined_round = 1, record.trigger = record.trigger_key = 0))                              \
     X(joined_to_itself, record.joined_round = firing_round(&record))                                                   \
     X(early_round, record.continues_s = -1)
 UNSOUND(CHANGE_DEFINE)
@@ -203,10 +214,15 @@ static void open_under_version_11(struct specimen *specimen)
     open_under(specimen, 11);
 }
 
-#define SINCE_VERSION_12(X) X(joined_trigger, record.joined_round = T0_S)
+#define SINCE_VERSION_12(X)                                                                                            \
+    X(refused_ttl, record.ttl_refusal = TTL_REFUSAL_TOO_LONG)                                                          \
+    X(refused_holder, image->timetable.ttl_refused_holder = TEXT("h1"))                                                \
+    X(paused_host, record.has_host_pause = true)                                                                       \
+    X(added_estimate, grants[0].added_estimate_ms = grants[0].estimate_ms = 1)                                         \
+    X(joined_trigger, record.joined_round = T0_S)
 SINCE_VERSION_12(CHANGE_DEFINE)
 
-static void a_joined_trigger_needs_version_12_and_is_in_the_digest(void **state)
+static void the_state_of_refusals_and_joined_triggers_needs_version_12_and_is_in_the_digest(void **state)
 {
     (void)state;
     static const struct change changes[] = {SINCE_VERSION_12(CHANGE_ROW)};
@@ -244,7 +260,7 @@ int main(void)
         cmocka_unit_test(newer_state_needs_version_7_and_is_in_the_digest),
         cmocka_unit_test(the_state_of_scripts_needs_version_8_and_is_in_the_digest),
         cmocka_unit_test(the_state_of_lost_locks_needs_version_11_and_is_in_the_digest),
-        cmocka_unit_test(a_joined_trigger_needs_version_12_and_is_in_the_digest),
+        cmocka_unit_test(the_state_of_refusals_and_joined_triggers_needs_version_12_and_is_in_the_digest),
         cmocka_unit_test(unsound_state_is_refused),
         cmocka_unit_test(a_provisional_run_cannot_be_left_to_expire),
     };

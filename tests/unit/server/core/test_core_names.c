@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "core/model/firing.h"
 #include "core/model/outcome.h"
 
 static void codes_have_the_names_of_the_contract(void **state)
@@ -20,6 +21,15 @@ static void codes_have_the_names_of_the_contract(void **state)
     assert_string_equal(outcome_code_name(OUTCOME_COOLING_DOWN), "cooling_down");
     assert_string_equal(outcome_code_name(OUTCOME_LOCK_LOST), "lock_lost");
     assert_string_equal(outcome_code_name(OUTCOME_NOT_FOUND), "not_found");
+}
+
+static void a_refused_ttl_is_shown_only_in_place_of_nobody_asked(void **state)
+{
+    (void)state;
+    assert_string_equal(firing_shown_reason(FIRING_REASON_NOBODY_ASKED, TTL_REFUSAL_NONE), "nobody_asked");
+    assert_string_equal(firing_shown_reason(FIRING_REASON_NOBODY_ASKED, TTL_REFUSAL_TOO_SHORT), "ttl_too_short");
+    assert_string_equal(firing_shown_reason(FIRING_REASON_NOBODY_ASKED, TTL_REFUSAL_TOO_LONG), "ttl_too_long");
+    assert_string_equal(firing_shown_reason(FIRING_REASON_FROZEN, TTL_REFUSAL_TOO_LONG), "frozen");
 }
 
 static void run_outcomes_are_parsed_by_their_names_only(void **state)
@@ -124,6 +134,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(codes_have_the_names_of_the_contract),
+        cmocka_unit_test(a_refused_ttl_is_shown_only_in_place_of_nobody_asked),
         cmocka_unit_test(run_outcomes_are_parsed_by_their_names_only),
         cmocka_unit_test(an_outcome_fits_a_command_only_with_the_parts_its_response_needs),
         cmocka_unit_test(an_outcome_fits_a_command_only_if_their_names_match),

@@ -436,6 +436,19 @@ static void a_weekday_offset_needs_the_calendar_but_a_range_does_not(void **stat
     }
 }
 
+static void times_are_described_by_their_interval_or_their_expression(void **state)
+{
+    (void)state;
+    struct buffer text;
+    buffer_init(&text);
+    timetable_append_times(&text, &(struct timetable_definition){.every_ms = 90000, .timezone = TEXT("UTC")});
+    assert_true(slice_equal(buffer_slice(&text), TEXT("a firing every 1m30s")));
+    buffer_clear(&text);
+    timetable_append_times(&text, &(struct timetable_definition){.cron = TEXT("0 3 * * *"), .timezone = TEXT("UTC")});
+    assert_true(slice_equal(buffer_slice(&text), TEXT("'0 3 * * *' in UTC")));
+    buffer_close(&text);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -460,6 +473,7 @@ int main(void)
         cmocka_unit_test(an_admin_decides_the_marker_of_an_enforced_timetable),
         cmocka_unit_test(the_marker_needs_feature_version_5),
         cmocka_unit_test(a_weekday_offset_needs_the_calendar_but_a_range_does_not),
+        cmocka_unit_test(times_are_described_by_their_interval_or_their_expression),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
