@@ -86,6 +86,33 @@ static void a_trigger_replaces_a_firing_only_after_its_window(void **state)
     }
 }
 
+/* h1 fails at the firing at 600, and then an operator changes the timetable to one that lacks this firing. */
+static void an_outdated_host_may_retry_its_granted_firing_until_the_window_ends(void **state)
+{
+    (void)state;
+    const struct declaration old = {.definition = every((struct timetable_definition){
+                                        .every_ms = 10 * MINUTE_MS, .window_ms = MINUTE_MS, .max_attempts = 2})};
+    struct declaration changed = {.definition = old.definition, .is_admin = true};
+    changed.definition.every_ms = HOUR_MS;
+    for (int64_t s = 659; s <= 660; s++) {
+        firings_open_version(&f, RULES_VERSION_OUTDATED_HOSTS);
+        expect_code(firings_put(&f, "h1", old), OUTCOME_DONE);
+        firings_tick_at(&f, 600);
+        firings_run(&f, 600, RUN_FAILED);
+        firings_at(&f, 610);
+        expect_code(firings_put(&f, NULL, changed), OUTCOME_DONE);
+        firings_at(&f, s);
+        struct command retry =
+            firings_acquire_command(&f, (struct firing_ask){.wants_firing = true, .declaration = &old});
+        firings_resolve(&changed.definition, T0_S, &retry.acquire.facts);
+        retry.acquire.facts.stray_s = T0_S + 600;
+        expect_code(fixture_apply(&f, &retry), s < 660 ? OUTCOME_DONE : OUTCOME_TIMETABLE_OUTDATED);
+        assert_int_equal(firings_record(&f, 0).record.planned_s, T0_S + 600);
+        assert_int_equal(firings_record(&f, 0).record.attempts, s < 660 ? 2 : 1);
+        fixture_close(&f);
+    }
+}
+
 /* ---- skipped turns ---- */
 
 static void join_waiting(const char *host, uint64_t wait_ms)
@@ -153,6 +180,30 @@ static void a_pause_or_drain_of_one_host_skips_only_its_turn(void **state)
     expect_code(ask_turn("h2"), OUTCOME_OUTSIDE_WINDOW);
     expect_code(ask_turn("h3"), OUTCOME_DONE);
     fixture_close(&f);
+}
+
+static void a_planned_pause_is_the_hosts_own_only_if_its_scope_names_a_part_of_the_host(void **state)
+{
+    (void)state;
+    const struct {
+        const char *scope;
+        bool is_own;
+    } cases[] = {{"job", false}, {"job@*", false}, {"job@h*", true}, {"job@h1", true}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct firing_view view;
+        open_waiting(0);
+        const struct put_freeze_command plan = {slice_of(cases[i].scope), slice_of("ops"), slice_of("why"), MINUTE_MS,
+                                                T0_S + 10};
+        expect_code(fixture_apply(&f, &(struct command){COMMAND_PUT_FREEZE, .put_freeze = plan}), OUTCOME_DONE);
+        assert_int_equal(tick_at("h1", 0), FIRING_OPEN);
+        f.wall_is_agreed = false; /* so that the planned pause is not turned into a freeze */
+        firings_at(&f, 20);
+        expect_code(ask_turn("h1"), OUTCOME_FROZEN);
+        assert_int_equal(lock_table_firings(f.table, slice_of("job@h1"), 1, &view), 1);
+        assert_int_equal(view.record.reason, FIRING_REASON_FROZEN);
+        assert_int_equal(view.record.has_host_pause, cases[i].is_own);
+        fixture_close(&f);
+    }
 }
 
 static void a_pause_or_drain_that_begins_during_the_round_skips_nothing(void **state)
@@ -245,8 +296,10 @@ int main(void)
         cmocka_unit_test(an_enforced_timetable_tells_an_early_host_the_time),
         cmocka_unit_test(a_forced_trigger_passes_a_planned_pause),
         cmocka_unit_test(a_trigger_replaces_a_firing_only_after_its_window),
+        cmocka_unit_test(an_outdated_host_may_retry_its_granted_firing_until_the_window_ends),
         cmocka_unit_test(a_pause_of_the_job_ends_the_round_for_a_host_that_would_wait_longer),
         cmocka_unit_test(a_pause_or_drain_of_one_host_skips_only_its_turn),
+        cmocka_unit_test(a_planned_pause_is_the_hosts_own_only_if_its_scope_names_a_part_of_the_host),
         cmocka_unit_test(a_pause_or_drain_that_begins_during_the_round_skips_nothing),
         cmocka_unit_test(a_pause_skips_neither_a_trigger_nor_a_second_attempt),
         cmocka_unit_test(a_wait_beyond_the_next_firing_does_not_keep_a_turn_open),

@@ -7,6 +7,7 @@
 #include <cmocka.h>
 #include <stdio.h>
 
+#include "core/status/parts.h"
 #include "core/store/table.h"
 #include "status_fixture.h"
 
@@ -301,6 +302,33 @@ static void a_first_run_has_a_limit_only_with_a_timetable(void **state)
     fixture_close(&f);
 }
 
+/* Before RULES_VERSION_OUTLIVED_LOCKS, a run does not record whether a script holds it. */
+static void an_old_run_is_of_a_script_if_the_service_named_its_firing_and_no_agent_has_the_job(void **state)
+{
+    (void)state;
+    const struct {
+        bool wants_firing;
+        bool has_agent;
+        bool is_scripted;
+    } cases[] = {{true, false, true}, {true, true, false}, {false, false, false}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct fixture f;
+        firings_open_version(&f, RULES_VERSION_OUTLIVED_LOCKS - 1);
+        declare(&f, "h1", 1000);
+        if (cases[i].has_agent) {
+            beat(&f, (struct beat){.host = "h1"});
+        }
+        firings_tick_at(&f, 0);
+        struct command ask = firings_acquire_command(&f, (struct firing_ask){.wants_firing = cases[i].wants_firing});
+        ask.acquire.ttl_ms = HOUR_MS;
+        expect_code(fixture_apply(&f, &ask), OUTCOME_DONE);
+        entry_at(&f, 300);
+        expect_state(&f, "stuck");
+        assert_int_equal(job.cause.is_scripted, cases[i].is_scripted);
+        fixture_close(&f);
+    }
+}
+
 static void a_run_is_stuck_while_its_agent_is_down(void **state)
 {
     (void)state;
@@ -439,6 +467,19 @@ static void a_deleted_timetable_leaves_no_job_until_it_runs_again(void **state)
     expect_state(&f, "no job");
     (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
     expect_state(&f, "ok");
+    fixture_close(&f);
+}
+
+static void a_schedule_that_is_no_job_has_no_problem(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, HOURLY);
+    firings_tick_at(&f, 0);
+    firings_run(&f, 0, RUN_FAILED);
+    assert_true(job_has_problem(f.table, slice_of("job"), now_of(&f)));
+    expect_code(firings_delete(&f, NULL, true), OUTCOME_DONE);
+    assert_false(job_has_problem(f.table, slice_of("job"), now_of(&f)));
     fixture_close(&f);
 }
 
@@ -662,6 +703,31 @@ static void a_host_with_the_plain_job_is_a_part_and_a_conflict(void **state)
     expect_state(&f, "new");
     assert_true(job.constraints.halts && job.n_conflicts == 1);
     fixture_close(&f);
+}
+
+static void member_run_for(struct fixture *f, const char *host, uint64_t duration_ms)
+{
+    uint64_t token = fixture_grant(f, (struct ask){.id = member_id(host, ""), .holder = host, .ttl_ms = HOUR_MS});
+    f->now_ms += duration_ms;
+    expect_code(fixture_release(f, member_id(host, ""), token, RUN_SUCCEEDED), OUTCOME_DONE);
+}
+
+static void the_longest_slow_run_of_all_hosts_is_noted(void **state)
+{
+    (void)state;
+    const char *hosts[] = {"h1", "h2"};
+    for (size_t slowest = 0; slowest < 2; slowest++) {
+        struct fixture f;
+        open_rolling(&f, false);
+        for (size_t i = 0; i < 2; i++) {
+            member_run_for(&f, hosts[i], 1000);
+            member_run_for(&f, hosts[i], i == slowest ? 3 * MINUTE_MS : 2 * MINUTE_MS);
+        }
+        (void)look(&f);
+        assert_int_equal(job.notes.slow_run.duration_ms, 3 * MINUTE_MS);
+        expect_text(name_copy_get(&job.notes.slow_run.holder), hosts[slowest]);
+        fixture_close(&f);
+    }
 }
 
 static void count_host(void *arg, struct slice host, const struct firing_view *firing)
@@ -961,6 +1027,7 @@ int main(void)
         cmocka_unit_test(revoking_a_fleetlock_slot_is_no_failure),
         cmocka_unit_test(a_run_is_stuck_beyond_its_expected_duration),
         cmocka_unit_test(a_first_run_has_a_limit_only_with_a_timetable),
+        cmocka_unit_test(an_old_run_is_of_a_script_if_the_service_named_its_firing_and_no_agent_has_the_job),
         cmocka_unit_test(a_run_is_stuck_while_its_agent_is_down),
         cmocka_unit_test(an_agent_that_does_not_list_the_job_does_not_make_it_stuck),
         cmocka_unit_test(a_job_has_no_host_two_minutes_after_the_last_one_left),
@@ -969,6 +1036,7 @@ int main(void)
         cmocka_unit_test(agents_get_that_time_before_the_nodes_agree_on_the_clock),
         cmocka_unit_test(a_new_leader_is_no_outage_if_the_nodes_have_never_agreed_on_the_clock),
         cmocka_unit_test(a_deleted_timetable_leaves_no_job_until_it_runs_again),
+        cmocka_unit_test(a_schedule_that_is_no_job_has_no_problem),
         cmocka_unit_test(a_scan_counts_what_it_covers_and_selects_by_its_filter),
         cmocka_unit_test(a_halt_blames_its_host_and_the_job_recovers_with_its_last_victim),
         cmocka_unit_test(a_halt_shows_although_its_host_is_paused_or_forgotten),
@@ -978,6 +1046,7 @@ int main(void)
         cmocka_unit_test(a_stopped_member_halts_at_once_and_is_a_problem_after_30_seconds),
         cmocka_unit_test(a_rolling_job_has_no_host_only_when_all_are_gone),
         cmocka_unit_test(a_host_with_the_plain_job_is_a_part_and_a_conflict),
+        cmocka_unit_test(the_longest_slow_run_of_all_hosts_is_noted),
         cmocka_unit_test(a_large_job_is_read_in_steps),
         cmocka_unit_test(the_cache_follows_an_outage_that_is_recorded_late),
         cmocka_unit_test(the_cache_follows_agents_with_very_many_jobs),
