@@ -398,6 +398,25 @@ static void triggers_are_bounded_and_missed_after_an_hour(void **state)
     fixture_close(&f);
 }
 
+static void a_firing_in_doubt_gets_no_record_if_too_many_are_open(void **state)
+{
+    (void)state;
+    for (int64_t n_open = LIMIT_OPEN_FIRINGS - 1; n_open <= LIMIT_OPEN_FIRINGS; n_open++) {
+        struct fixture f;
+        firings_open_with(&f, (struct timetable_definition){.window_ms = DAY_S * 1000});
+        for (int64_t i = 0; i < n_open; i++) {
+            firings_tick_at(&f, i * 60);
+        }
+        firings_at(&f, n_open * 60 + 5);
+        lock_table_revive(f.table, &(struct revival){.wall_ms = firings_wall_ms(&f), .reason = slice_of("restored")});
+        expect_code(fixture_delete_freeze(&f, "*"), OUTCOME_DONE);
+        expect_code(firings_acquire(&f, (struct firing_ask){.at_s = n_open * 60}), OUTCOME_ATTEMPTS_EXHAUSTED);
+        assert_int_equal(firings_count(&f), LIMIT_OPEN_FIRINGS);
+        assert_int_equal(firings_record(&f, 0).record.planned_s, T0_S + (LIMIT_OPEN_FIRINGS - 1) * 60);
+        fixture_close(&f);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -420,6 +439,7 @@ int main(void)
         cmocka_unit_test(too_many_open_firings_close_the_oldest),
         cmocka_unit_test(a_trigger_is_taken_when_the_planned_firing_is_done),
         cmocka_unit_test(triggers_are_bounded_and_missed_after_an_hour),
+        cmocka_unit_test(a_firing_in_doubt_gets_no_record_if_too_many_are_open),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -395,6 +395,28 @@ static void a_paused_parent_replaces_the_note_only_if_it_is_the_reason_and_the_s
     }
 }
 
+static void a_refused_ttl_is_recorded_without_its_holder_if_the_state_is_full(void **state)
+{
+    (void)state;
+    struct fixture f;
+    for (int is_full = 0; is_full <= 1; is_full++) {
+        firings_open_with(&f, hourly);
+        firings_tick_at(&f, 0);
+        struct command command = firings_acquire_command(&f, (struct firing_ask){.holder = "h2"});
+        command.acquire.ttl_ms = 1;
+        uint64_t filler = is_full ? LIMIT_STATE_BYTES - f.table->state_bytes : 0;
+        f.table->state_bytes += filler;
+        lock_table_apply(f.table, &f.context, &command, &f.outcome);
+        f.table->state_bytes -= filler;
+        lock_table_check(f.table);
+        expect_code(&f.outcome, OUTCOME_TTL_TOO_SHORT);
+        assert_int_equal(firings_record(&f, 0).record.ttl_refusal, TTL_REFUSAL_TOO_SHORT);
+        (void)table_open_draft(f.table, slice_of("job"));
+        expect_text(f.table->draft.image.timetable.ttl_refused_holder, is_full ? NULL : "h2");
+        fixture_close(&f);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -415,6 +437,7 @@ int main(void)
         cmocka_unit_test(a_refusal_whose_message_has_no_room_changes_nothing),
         cmocka_unit_test(the_search_for_a_paused_ancestor_visits_64_jobs),
         cmocka_unit_test(a_paused_parent_replaces_the_note_only_if_it_is_the_reason_and_the_state_has_room),
+        cmocka_unit_test(a_refused_ttl_is_recorded_without_its_holder_if_the_state_is_full),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

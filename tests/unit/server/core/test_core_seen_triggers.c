@@ -159,20 +159,114 @@ static void a_late_success_ends_the_unconfirmed_grant_of_the_other_firing(void *
     fixture_close(&f);
 }
 
+static uint64_t grant_to_expire(struct fixture *f, struct firing_ask ask)
+{
+    struct command command = firings_acquire_command(f, ask);
+    command.acquire.lets_expire = true;
+    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
+    return f->outcome.grant.token;
+}
+
 static void a_presumed_success_is_withdrawn_from_both_firings(void **state)
 {
     (void)state;
     struct fixture f;
     open_hourly(&f);
     assert_int_equal(trigger(&f, 0, NO_RERUN), COVER_NONE);
-    struct command command = firings_acquire_command(&f, (struct firing_ask){.at_s = 0});
-    command.acquire.lets_expire = true;
-    uint64_t token = fixture_apply(&f, &command)->grant.token;
+    uint64_t token = grant_to_expire(&f, (struct firing_ask){.at_s = 0});
     firings_tick_at(&f, 100);
     expect_ledger(&f, "5! succeeded, 0 succeeded");
     expect_code(firings_report(&f, token, RUN_FAILED, (struct run_report){0}), OUTCOME_LOCK_LOST);
     expect_ledger(&f, "5! open holder_lost, 0 failed exit_code");
     fixture_close(&f);
+}
+
+/* The clock is set back by two hours, which dates the trigger before its firing. That firing then runs on its own. */
+static void a_withdrawn_success_leaves_the_presumed_success_of_another_run(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, (struct timetable_definition){.every_ms = 2 * HOUR_MS});
+    firings_tick_at(&f, 5);
+    assert_int_equal(trigger(&f, 0, NO_RERUN), COVER_NONE);
+    f.wall_ahead_ms -= 2 * (int64_t)HOUR_MS;
+    firings_tick_at(&f, 10 - 2 * HOUR_S);
+    uint64_t token = grant_to_expire(&f, named("trigger-1"));
+    firings_tick_at(&f, 0);
+    (void)grant_to_expire(&f, (struct firing_ask){.at_s = 0});
+    firings_tick_at(&f, 100);
+    expect_ledger(&f, "0 succeeded, -7190! succeeded");
+    expect_code(firings_report(&f, token, RUN_FAILED, (struct run_report){0}), OUTCOME_LOCK_LOST);
+    expect_ledger(&f, "0 succeeded, -7190! failed exit_code");
+    fixture_close(&f);
+}
+
+static void a_trigger_does_not_join_a_firing_that_was_granted_far_ahead(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open_with(&f, (struct timetable_definition){.every_ms = 2 * HOUR_MS, .max_attempts = 2});
+    firings_tick_at(&f, 0);
+    firings_run(&f, 0, RUN_SUCCEEDED);
+    firings_run(&f, 2 * HOUR_S, RUN_FAILED);
+    firings_at(&f, 2 * HOUR_S + 5); /* without a tick, which would make it an ordinary firing */
+    assert_int_equal(trigger(&f, 2, NO_RERUN), COVER_NONE);
+    finish(&f, firings_grant(&f, named("trigger-3")), RUN_SUCCEEDED);
+    expect_ledger(&f, "7205! succeeded, 7200+ open exit_code, 0 succeeded");
+    fixture_close(&f);
+}
+
+static void stop_job(struct fixture *f)
+{
+    const struct revoke_command revoke = {slice_of("job"), slice_of("ops"), slice_of("why"), .is_stop = true};
+    expect_code(fixture_apply(f, &(struct command){COMMAND_REVOKE, .revoke = revoke}), OUTCOME_DONE);
+}
+
+static void stopping_a_trigger_ends_only_the_firing_that_shares_its_run(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_hourly(&f);
+    assert_int_equal(trigger(&f, 0, NO_RERUN), COVER_NONE);
+    expect_code(firings_trigger(&f, "on its own"), OUTCOME_DONE);
+    (void)firings_grant(&f, named("trigger-1"));
+    stop_job(&f);
+    expect_ledger(&f, "5! open nobody_asked, 5! failed stopped, 0 missed cancelled");
+    fixture_close(&f);
+}
+
+static void add_participant(struct fixture *f, const char *id, const char *host)
+{
+    const struct timetable_definition hourly = every((struct timetable_definition){.every_ms = HOUR_MS});
+    struct command put = firings_put_command(f, host, (struct declaration){.definition = hourly});
+    put.put_timetable.schedule_id = slice_of(id);
+    put.put_timetable.has_constraints = true;
+    put.put_timetable.constraints = (struct constraints){.job = slice_of("job"), .parallel = 1};
+    expect_code(fixture_apply(f, &put), OUTCOME_DONE);
+}
+
+/* Only h2 needs the trigger, because h1 has one of its own. */
+static void a_trigger_for_some_hosts_continues_the_newest_round_or_else_its_own(void **state)
+{
+    (void)state;
+    for (int has_round = 0; has_round <= 1; has_round++) {
+        struct fixture f;
+        firings_open(&f);
+        add_participant(&f, "job@h1", "h1");
+        add_participant(&f, "job@h2", "h2");
+        if (has_round) {
+            expect_code(firings_trigger(&f, "for all"), OUTCOME_DONE);
+        }
+        uint64_t seen = fixture_count(&f).next_token - 1;
+        firings_at(&f, -20);
+        const struct trigger_command solo = {.schedule_id = slice_of("job@h1"), .idempotency_key = slice_of("for h1")};
+        expect_code(fixture_apply(&f, &(struct command){COMMAND_TRIGGER, .trigger = solo}), OUTCOME_DONE);
+        firings_at(&f, -10);
+        assert_int_equal(trigger(&f, seen, NO_RERUN), COVER_NONE);
+        assert_int_equal(f.outcome.n_affected, 1);
+        assert_int_equal(f.outcome.firing->record.continues_s, T0_S - (has_round ? 30 : 10));
+        fixture_close(&f);
+    }
 }
 
 int main(void)
@@ -185,6 +279,10 @@ int main(void)
         cmocka_unit_test(a_firing_that_was_missed_meanwhile_does_not_run_late),
         cmocka_unit_test(a_late_success_ends_the_unconfirmed_grant_of_the_other_firing),
         cmocka_unit_test(a_presumed_success_is_withdrawn_from_both_firings),
+        cmocka_unit_test(a_withdrawn_success_leaves_the_presumed_success_of_another_run),
+        cmocka_unit_test(a_trigger_does_not_join_a_firing_that_was_granted_far_ahead),
+        cmocka_unit_test(stopping_a_trigger_ends_only_the_firing_that_shares_its_run),
+        cmocka_unit_test(a_trigger_for_some_hosts_continues_the_newest_round_or_else_its_own),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
