@@ -140,6 +140,27 @@ static void a_reboot_before_1970_is_not_dated(void **state)
     fixture_close(&f);
 }
 
+static void from_version_9_a_skipped_firing_does_not_await_a_host_that_could_ask_on_time(void **state)
+{
+    (void)state;
+    const struct declaration declaration = {
+        .definition = every(HOURLY), .has_expected_every = true, .info.first_request_within_ms = 10000};
+    for (uint32_t version = 8; version <= 9; version++) {
+        firings_open_version(&f, version);
+        beat(&f, (struct beat){.host = "h1"});
+        beat(&f, (struct beat){.host = "h2"});
+        expect_code(firings_put(&f, "h1", declaration), OUTCOME_DONE);
+        firings_at(&f, 0);
+        struct command skip = firings_acquire_command(&f, (struct firing_ask){0});
+        skip.acquire.decline = FIRING_REASON_SKIPPED;
+        expect_code(fixture_apply(&f, &skip), OUTCOME_DECLINED);
+        firings_at(&f, 20);
+        begin_reboot(&f, "h2", NULL);
+        assert_int_equal(firings_record(&f, 0).awaits_reboot, version == 8);
+        fixture_close(&f);
+    }
+}
+
 /* ---- excused misses ---- */
 
 /* With this timetable, a reboot can excuse the miss of the firing at 0, whose window ends at 600 s. */
@@ -212,6 +233,35 @@ static void a_failed_ancestor_within_four_generations_prevents_the_excuse(void *
     }
 }
 
+static void a_parent_whose_agent_is_down_prevents_the_excuse(void **state)
+{
+    (void)state;
+    static const struct {
+        bool is_rolling;
+        bool is_down;
+    } cases[] = {{false, false}, {false, true}, {true, false}, {true, true}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        firings_open(&f);
+        beat(&f, (struct beat){.host = "h1", .jobs = cases[i].is_rolling ? "a@h1\n" : "a\n"});
+        if (cases[i].is_rolling) {
+            declare_member(&f, "h1", (struct constraints){slice_of("a"), .parallel = 1}, every_ten_minutes());
+        } else {
+            firings_add_job(&f, "a", ten_minutely, slice_of(NULL));
+        }
+        firings_add_job(&f, "job", ten_minutely, slice_of("a\nos\n"));
+        if (cases[i].is_down) {
+            time_out(&f, "h1");
+        }
+        reboot_until("h2", 10);
+        (void)table_open_draft(f.table, slice_of("job"));
+        struct firing_image record = firing_new(T0_S, wall_of(600));
+        record.reason = FIRING_REASON_DEPENDENCY;
+        reboots_explain_miss(f.table, &record);
+        assert_int_equal(record.reason, cases[i].is_down ? FIRING_REASON_DEPENDENCY : FIRING_REASON_REBOOTING);
+        fixture_close(&f);
+    }
+}
+
 static void a_blocked_firing_is_excused_if_a_reboot_delayed_the_run_or_filled_the_window(void **state)
 {
     (void)state;
@@ -275,7 +325,9 @@ int main(void)
         cmocka_unit_test(an_excused_miss_does_not_merge_with_one_that_is_a_problem),
         cmocka_unit_test(the_decline_of_a_trigger_does_not_extend_the_firing_of_the_same_second),
         cmocka_unit_test(a_reboot_before_1970_is_not_dated),
+        cmocka_unit_test(from_version_9_a_skipped_firing_does_not_await_a_host_that_could_ask_on_time),
         cmocka_unit_test(a_failed_ancestor_within_four_generations_prevents_the_excuse),
+        cmocka_unit_test(a_parent_whose_agent_is_down_prevents_the_excuse),
         cmocka_unit_test(a_blocked_firing_is_excused_if_a_reboot_delayed_the_run_or_filled_the_window),
         cmocka_unit_test(a_later_reboot_is_an_excuse_only_if_the_job_reboots_or_its_earlier_run_has_ended),
     };

@@ -50,6 +50,28 @@ static void only_a_rolling_parent_that_has_fired_has_a_round(void **state)
     fixture_close(&f);
 }
 
+static void a_rerun_ends_a_round_only_if_it_is_of_an_older_firing(void **state)
+{
+    (void)state;
+    for (int64_t rerun_of_s = -3600; rerun_of_s <= 0; rerun_of_s += 3600) {
+        struct fixture f;
+        open_rolling(&f, false);
+        tick_all_at(&f, 0);
+        member_run(&f, "h1", RUN_FAILED);
+        const struct trigger_command rerun = {slice_of("job@h1"), slice_of("key"), .rerun_of_s = T0_S + rerun_of_s};
+        expect_code(fixture_apply(&f, &(struct command){COMMAND_TRIGGER, .trigger = rerun}), OUTCOME_DONE);
+        char name[FIRING_NAME_BYTES];
+        (void)firing_name(&f.outcome.firing->record, name);
+        struct command request = firings_acquire_command(&f, (struct firing_ask){.occurrence = name});
+        request.acquire.schedule_id = slice_of("job@h1");
+        request.acquire.knows_reruns = true;
+        expect_code(fixture_apply(&f, &request), OUTCOME_DONE);
+        expect_code(fixture_release(&f, "job@h1", f.outcome.grant.token, RUN_SUCCEEDED), OUTCOME_DONE);
+        assert_int_equal(find(&f, NULL, "job\n").has_round, rerun_of_s == 0);
+        fixture_close(&f);
+    }
+}
+
 /* ---- parents that are running or waiting ---- */
 
 static const struct constraints all_at_once = {.parallel = PARALLEL_ALL};
@@ -102,6 +124,32 @@ static void a_rolling_parent_has_the_problem_of_any_host(void **state)
     fixture_close(&f);
 }
 
+static void an_idle_parent_is_named_only_to_a_token_that_covers_it(void **state)
+{
+    (void)state;
+    struct fixture f;
+    const struct slice prefix = slice_of("job");
+    firings_open(&f);
+    firings_add_job(&f, "a", HOURLY, slice_of(NULL));
+    firings_add_job(&f, "job", HOURLY, slice_of("a\n"));
+    tick_all_at(&f, 0);
+    struct command request = firings_acquire_command(&f, (struct firing_ask){0});
+    struct parent_query query;
+    assert_true(lock_table_parents(f.table, &request.acquire, &query));
+    request.acquire.parents = (struct parent_facts){query.hash, T0_S, {T0_S}};
+    expect_code(fixture_apply(&f, &request), OUTCOME_PARENT_PENDING);
+    struct parent_search search = {.permit = &(struct permit){.prefixes = &prefix, .n_prefixes = 1},
+                                   .now = now_of(&f),
+                                   .last_instant_s = last_instant_s};
+    struct job_status child = {.id = slice_of("job"), .constraints.after = slice_of("a\n")};
+    status_find_idle_parent(f.table, &search, &child);
+    expect_text(child.cause.parent.id, NULL);
+    search.permit = NULL;
+    status_find_idle_parent(f.table, &search, &child);
+    expect_text(child.cause.parent.id, "a");
+    fixture_close(&f);
+}
+
 /* ---- pauses and drains ---- */
 
 static void the_pause_of_a_drained_host_does_not_hold_a_parent(void **state)
@@ -131,6 +179,20 @@ static void the_pause_of_one_host_does_not_hold_a_running_parent(void **state)
     expect_code(fixture_release(&f, "job@h1", token, RUN_FAILED), OUTCOME_DONE);
     expect_text(find_job(&f).held_host, "h2");
     fixture_close(&f);
+}
+
+static void from_version_12_a_paused_host_does_not_hold_a_parent_that_has_another(void **state)
+{
+    (void)state;
+    for (uint32_t version = 11; version <= 12; version++) {
+        struct fixture f;
+        firings_open_version(&f, version);
+        join(&f, "h1", false);
+        join(&f, "h2", false);
+        expect_code(fixture_put_freeze(&f, "job@h1", HOUR_MS), OUTCOME_DONE);
+        expect_text(find_job(&f).held_host, version == 12 ? NULL : "h1");
+        fixture_close(&f);
+    }
 }
 
 /* ---- parents with more than STEP_SCHEDULES hosts ---- */
@@ -175,11 +237,14 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_a_direct_parent_is_named),
         cmocka_unit_test(only_a_rolling_parent_that_has_fired_has_a_round),
+        cmocka_unit_test(a_rerun_ends_a_round_only_if_it_is_of_an_older_firing),
         cmocka_unit_test(a_parent_that_has_succeeded_is_left_out),
         cmocka_unit_test(a_running_parent_is_named_only_if_no_other_blocks),
         cmocka_unit_test(a_rolling_parent_has_the_problem_of_any_host),
+        cmocka_unit_test(an_idle_parent_is_named_only_to_a_token_that_covers_it),
         cmocka_unit_test(the_pause_of_a_drained_host_does_not_hold_a_parent),
         cmocka_unit_test(the_pause_of_one_host_does_not_hold_a_running_parent),
+        cmocka_unit_test(from_version_12_a_paused_host_does_not_hold_a_parent_that_has_another),
         cmocka_unit_test(the_searches_for_a_waiting_and_a_paused_host_are_bounded),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
