@@ -202,6 +202,21 @@ static void an_ack_is_answered_only_by_the_outcome_for_its_job(void **state)
     fixture_close(&f);
 }
 
+static void a_transfer_to_any_member_is_recorded_with_an_empty_subject(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    const struct command transfer = {COMMAND_TRANSFER, .transfer.facts.id = 2};
+    assert_int_equal(apply(&f, signed_by(transfer, "ops")), OUTCOME_DONE);
+    const struct action_image *action = lock_table_next_action(f.table, &(struct action_query){0});
+    assert_non_null(action);
+    assert_int_equal(action->kind, ACTION_TRANSFER);
+    expect_text(action->subject, "");
+    expect_copy_is_equal(&f);
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -213,6 +228,7 @@ int main(void)
         cmocka_unit_test(an_acquire_is_no_action_even_with_an_origin),
         cmocka_unit_test(a_query_by_job_leaves_out_a_group_of_that_name_and_an_empty_subject),
         cmocka_unit_test(an_ack_is_answered_only_by_the_outcome_for_its_job),
+        cmocka_unit_test(a_transfer_to_any_member_is_recorded_with_an_empty_subject),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -430,6 +430,9 @@ static void the_limits_of_names_and_timetables_explain_only_a_command_that_adds_
     expect_limit(&full, COMMAND_PUT_TIMETABLE, "new", "timetables");
     expect_limit(&full, COMMAND_PUT_TIMETABLE, "job", NULL);
     expect_limit(&full, COMMAND_ACQUIRE, "new", NULL); /* it has no declaration */
+    const struct declaration declaration = {.definition = every(MINUTELY)};
+    const struct command declaring = {COMMAND_ACQUIRE, .acquire.declaration = &declaration};
+    expect_text(slice_of(capacity_find_reached(&full, &declaring, slice_of("new"))), "timetables");
     fixture_close(&f);
 }
 

@@ -9,6 +9,7 @@
 
 #include "core/hosts.h"
 #include "firings.h"
+#include "specimen.h"
 
 static struct command heartbeat_of(const char *host, const char *jobs)
 {
@@ -368,6 +369,95 @@ static void a_drain_ends_with_the_last_portion_and_feature_version_5_has_only_on
     }
 }
 
+/* ---- from scripts to agents ---- */
+
+static void declare_by_script_and_then_by_agent(struct fixture *f, uint32_t version)
+{
+    firings_open_version(f, version);
+    expect_code(firings_put(f, "script", every_s(60, false)), OUTCOME_DONE);
+    (void)beat(f, "agent", "job\n", false);
+    expect_code(firings_put(f, "agent", every_s(60, false)), OUTCOME_DONE);
+}
+
+static void upgrade(struct fixture *f, uint32_t version)
+{
+    expect_code(fixture_apply(f, &(struct command){COMMAND_RULES, .rules.version = version}), OUTCOME_DONE);
+}
+
+static void the_first_declaration_of_an_agent_after_the_upgrade_needs_a_log_entry(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct outcome outcome = {0};
+    declare_by_script_and_then_by_agent(&f, RULES_VERSION_FORMER_DECLARERS - 1);
+    const struct command put = firings_put_command(&f, "agent", every_s(60, false));
+    assert_true(lock_table_put_is_unchanged(f.table, &put.put_timetable, firings_wall_ms(&f), &outcome));
+    upgrade(&f, RULES_VERSION_FORMER_DECLARERS);
+    assert_false(lock_table_put_is_unchanged(f.table, &put.put_timetable, firings_wall_ms(&f), &outcome));
+    assert_false(fixture_apply(&f, &put)->repeated);
+    assert_true(lock_table_put_is_unchanged(f.table, &put.put_timetable, firings_wall_ms(&f), &outcome));
+    fixture_close(&f);
+}
+
+static void a_script_keeps_the_timetable_if_the_first_agent_came_before_the_upgrade(void **state)
+{
+    (void)state;
+    for (uint32_t version = RULES_VERSION_FORMER_DECLARERS - 1; version <= RULES_VERSION_FORMER_DECLARERS; version++) {
+        struct fixture f;
+        declare_by_script_and_then_by_agent(&f, version);
+        upgrade(&f, rules_version_newest());
+        expect_code(firings_put(&f, "agent", every_s(60, false)), OUTCOME_DONE);
+        assert_int_equal(firings_delete(&f, "agent", false)->is_timetable_gone,
+                         version == RULES_VERSION_FORMER_DECLARERS);
+        fixture_close(&f);
+    }
+}
+
+static void a_former_declarer_loads_only_as_a_script_of_a_job_that_has_had_an_agent(void **state)
+{
+    (void)state;
+    static struct specimen specimen;
+    struct digest128 digest;
+    struct timetable_image *timetable = &specimen.image.timetable;
+    declare_by_script_and_then_by_agent(&specimen.f, rules_version_newest());
+    specimen_take(&specimen);
+    struct declarer_image declarers[] = {timetable->declarers[0], timetable->declarers[1]};
+    timetable->declarers = declarers;
+    assert_true(declarers[0].is_former);
+    assert_int_equal(specimen_load(&specimen, &digest), ERROR_NONE);
+    declarers[0].is_agent = true;
+    assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
+    declarers[0].is_agent = false;
+    timetable->has_had_agent = false;
+    assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
+    specimen_close(&specimen);
+}
+
+/* ---- outdated hosts ---- */
+
+/* The old host gets the firing at 0, and then a new host changes the times. If it does so with an acquire for the same
+ * firing, that firing shows that the new times are served. Then the old host can't bring its own times back. */
+static void in_version_11_the_firing_of_a_change_counts_although_it_started_earlier(void **state)
+{
+    (void)state;
+    const struct declaration changed = every_s(120, false);
+    for (int is_acquire = 0; is_acquire <= 1; is_acquire++) {
+        struct fixture f;
+        firings_open_version(&f, RULES_VERSION_OUTDATED_HOSTS);
+        expect_code(firings_put(&f, "old", every_s(60, false)), OUTCOME_DONE);
+        firings_tick_at(&f, 1);
+        (void)firings_grant(&f, (struct firing_ask){.holder = "old"});
+        firings_at(&f, 5);
+        const struct outcome *outcome =
+            is_acquire ? firings_acquire(&f, (struct firing_ask){.holder = "new", .declaration = &changed})
+                       : firings_put(&f, "new", changed);
+        assert_int_equal(outcome->notes.declaration, DECLARATION_DECLARED);
+        assert_int_equal(firings_put(&f, "old", every_s(60, false))->notes.declaration,
+                         is_acquire ? DECLARATION_DIFFERS : DECLARATION_DECLARED);
+        fixture_close(&f);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -386,6 +476,10 @@ int main(void)
         cmocka_unit_test(a_time_out_ignores_an_impossible_last_heartbeat),
         cmocka_unit_test(an_agent_finds_no_trigger_of_another_job),
         cmocka_unit_test(a_drain_ends_with_the_last_portion_and_feature_version_5_has_only_one),
+        cmocka_unit_test(the_first_declaration_of_an_agent_after_the_upgrade_needs_a_log_entry),
+        cmocka_unit_test(a_script_keeps_the_timetable_if_the_first_agent_came_before_the_upgrade),
+        cmocka_unit_test(a_former_declarer_loads_only_as_a_script_of_a_job_that_has_had_an_agent),
+        cmocka_unit_test(in_version_11_the_firing_of_a_change_counts_although_it_started_earlier),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

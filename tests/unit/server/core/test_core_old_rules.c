@@ -242,6 +242,21 @@ static void version_6_does_not_purge_the_participants_of_a_job(void **state)
     }
 }
 
+/* ---- notifiers ---- */
+
+static void version_5_lets_a_notifier_take_the_name_of_a_rolling_job(void **state)
+{
+    (void)state;
+    const struct command put = {COMMAND_PUT_NOTIFIER, .put_notifier.schedule_id = slice_of("job")};
+    for (uint32_t version = RULES_VERSION_NOTIFIER_WORK - 1; version <= RULES_VERSION_NOTIFIER_WORK; version++) {
+        firings_open_version(&f, version);
+        join(&f, "h1", false);
+        expect_code(fixture_apply(&f, &put),
+                    version < RULES_VERSION_NOTIFIER_WORK ? OUTCOME_DONE : OUTCOME_NAME_IN_USE);
+        fixture_close(&f);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -255,6 +270,7 @@ int main(void)
         cmocka_unit_test(version_9_excuses_a_firing_that_an_earlier_run_blocks),
         cmocka_unit_test(version_8_makes_a_triggered_child_wait_for_the_newest_trigger_of_its_parent),
         cmocka_unit_test(version_6_does_not_purge_the_participants_of_a_job),
+        cmocka_unit_test(version_5_lets_a_notifier_take_the_name_of_a_rolling_job),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

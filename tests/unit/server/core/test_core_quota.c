@@ -114,6 +114,22 @@ static void a_quota_needs_feature_version_4(void **state)
     assert_int_equal(rules_version_needed(&command), 4);
 }
 
+static void a_new_notifier_needs_room_in_the_quota(void **state)
+{
+    (void)state;
+    struct fixture f;
+    struct command command = {
+        COMMAND_PUT_NOTIFIER,
+        .put_notifier = {.schedule_id = slice_of("a.alerts"), .quota_prefixes = slice_of("a.*"), .max_schedules = 1}};
+    fixture_open_newest(&f);
+    assert_int_equal(acquire(&f, "a.1", "a.*", 1), OUTCOME_DONE);
+    expect_code(fixture_apply(&f, &command), OUTCOME_CAPACITY);
+    assert_string_equal(f.outcome.field, "max_schedules");
+    command.put_notifier.max_schedules = 2;
+    expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -123,6 +139,7 @@ int main(void)
         cmocka_unit_test(a_prefix_longer_than_any_id_counts_nothing),
         cmocka_unit_test(a_quota_refusal_needs_a_log_entry),
         cmocka_unit_test(a_quota_needs_feature_version_4),
+        cmocka_unit_test(a_new_notifier_needs_room_in_the_quota),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
