@@ -167,6 +167,7 @@ void pools_update_participant(struct lock_table *table, struct slice schedule_id
 {
     struct pool_entry *before = entry_find(table, schedule_id);
     if (before != NULL && before->rolling.participation != PARTICIPATION_NONE) {
+        status_cache_drop_slot(&table->status, before->slot);
         schedule_unpack(table_schedule_at(table, before->slot), &table->other);
         entry_replace(table, before, entry_new(table, before->slot, &table->other));
     }

@@ -156,8 +156,8 @@ void pools_close(struct lock_table *table);
  * the change begins or ends a reboot. */
 void pools_update(struct lock_table *table, uint32_t slot, struct schedule_draft *draft);
 void pools_remove(struct lock_table *table, struct slice schedule_id);
-/* Recomputes the entries of a host's participants, after its agents, its drain or its reboot have changed. Overwrites
- * `table->other`. */
+/* Recomputes the entries of a host's participants, and drops their cached status, after the host's agents, its drain or
+ * its reboot have changed. Overwrites `table->other`. */
 void pools_update_host(struct lock_table *table, struct slice host);
 /* Like `pools_update_host`, for one participant. Does nothing if the schedule is not a participant. */
 void pools_update_participant(struct lock_table *table, struct slice schedule_id);

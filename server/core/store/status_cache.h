@@ -2,7 +2,7 @@
  * and affects no result.
  *
  * An entry is dropped when its schedule changes, or when an agent that lists the schedule or that agent's host
- * changes. */
+ * changes. A participant's entry is also dropped when its own host changes, which may have no agent. */
 #ifndef BATON_CORE_STORE_STATUS_CACHE_H
 #define BATON_CORE_STORE_STATUS_CACHE_H
 

@@ -169,13 +169,16 @@ static const char *failing_jobs(void)
 static void a_drained_participant_need_not_ask(void **state)
 {
     (void)state;
-    for (int is_drained = 0; is_drained <= 1; is_drained++) {
-        open_with_participant();
-        drain(&f, is_drained ? "h1" : "h2");
-        entry_at(&f, HOUR_S + UNASKED_S);
-        assert_string_equal(failing_jobs(), is_drained ? "" : "job ");
-        fixture_close(&f);
-    }
+    open_with_participant();
+    drain(&f, "h2");
+    entry_at(&f, HOUR_S + UNASKED_S);
+    assert_string_equal(failing_jobs(), "job ");
+    drain(&f, "h1");
+    assert_string_equal(failing_jobs(), "");
+    const struct command undrain = {COMMAND_DELETE_DRAIN, .delete_drain = {slice_of("h1")}};
+    expect_code(fixture_apply(&f, &undrain), OUTCOME_DONE);
+    assert_string_equal(failing_jobs(), "job ");
+    fixture_close(&f);
 }
 
 static void a_participant_need_not_ask_until_its_reboot_has_ended(void **state)
