@@ -13,7 +13,7 @@ target_link_options(test_core_renew_repeats PRIVATE -Wl,--wrap=checksum_64_seede
 add_library(core_status_fixture STATIC status_fixture.c)
 target_link_libraries(core_status_fixture PUBLIC core_fixture)
 foreach(concern status status_acks status_parent status_hosts status_late status_notifiers status_retry status_scripts
-        old_rules reboot_delays removals report rollout start_window)
+        status_unasked double_runs old_rules reboot_delays removals report rollout start_window)
     baton_test(test_core_${concern} SOURCES test_core_${concern}.c LINK core_status_fixture LABELS core)
 endforeach()
 baton_test(test_core_status_random SOURCES test_core_status_random.c traffic.c LINK core_fixture LABELS core)
