@@ -7,6 +7,7 @@
 #include <cmocka.h>
 #include <stdio.h>
 
+#include "core/pause_list.h"
 #include "core/store/planned_pauses.h"
 #include "fixture.h"
 
@@ -289,6 +290,21 @@ static void a_pause_begins_once_although_the_wall_clock_steps_back(void **state)
     expect_code(fixture_try(f, NULL), OUTCOME_DONE);
 }
 
+static void the_list_of_begun_pauses_is_limited(void **state)
+{
+    struct fixture *f = *state;
+    const struct planned_pause *pauses[LIMIT_JOB_PLANNED_PAUSES];
+    const int64_t last_s = LIMIT_JOB_PLANNED_PAUSES + 1;
+    for (int64_t from_s = 1; from_s <= last_s; from_s++) {
+        expect_code(plan(f, "job", from_s, 2 * last_s), OUTCOME_DONE);
+    }
+    move_to(f, 2);
+    assert_int_equal(lock_table_list_begun_pauses(f->table, slice_of("job"), pauses), 2);
+    assert_int_equal(lock_table_list_begun_pauses(f->table, slice_of("backup"), pauses), 0);
+    move_to(f, (uint64_t)last_s);
+    assert_int_equal(lock_table_list_begun_pauses(f->table, slice_of("job"), pauses), LIMIT_JOB_PLANNED_PAUSES);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -311,6 +327,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_plan_needs_its_feature_version_and_loads_once, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_plan_with_another_reason_replaces_the_known_one, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_pause_begins_once_although_the_wall_clock_steps_back, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(the_list_of_begun_pauses_is_limited, set_up, tear_down),
         cmocka_unit_test(before_feature_version_8_lifting_the_pause_of_a_restore_also_lifts_a_planned_pause),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
