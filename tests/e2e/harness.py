@@ -71,6 +71,14 @@ def use_build_of(batond):
     BATON = plain_path(os.environ.get("BATON_PROGRAM") or built("bin/baton"))
 
 
+@functools.cache
+def short_period() -> str:
+    """The `every` of a job that a test waits for. A job must start before its next firing, and a sanitized `baton run` on a
+    busy machine needs more than a second to start it."""
+    with open(BATON, "rb") as program:
+        return "5s" if re.search(rb"__[at]san_init", program.read()) else "1s"
+
+
 def built(path):
     """A file of the build directory that BATOND is in."""
     return os.path.join(os.path.dirname(BATOND).removesuffix("/bin"), path)

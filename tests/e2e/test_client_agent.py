@@ -14,7 +14,7 @@ import harness
 import marks
 import metrics_page
 from fake_clock import fake_clock
-from harness import check, equal, free_port, shared_cluster, unique, wait_for
+from harness import check, equal, free_port, shared_cluster, short_period, unique, wait_for
 from runs import environment
 from test_metrics import Exposition
 
@@ -201,7 +201,7 @@ def test_a_wrong_file_or_port_is_no_start():
 
 def test_it_waits_for_a_token_file_that_is_absent_or_empty():
     secret, schedule = os.path.join(harness.ROOT, unique("secret")), fresh()
-    agent = Agent([job(schedule, every="1s")], token_file=secret)
+    agent = Agent([job(schedule, every=short_period())], token_file=secret)
     agent.wait_log("waiting for a file")
     agent.wait_log("started")
     check("No such file" in agent.page("/health") and "degraded" in agent.page("/health"), agent.page("/health"))
@@ -215,7 +215,7 @@ def test_it_waits_for_a_token_file_that_is_absent_or_empty():
         file.write("secret\n")
     agent.wait_lines()
     agent.top["token_file"] = f"{secret}.typo"
-    agent.configure([job(schedule, every="1s")])
+    agent.configure([job(schedule, every=short_period())])
     agent.signal(signal.SIGHUP)
     agent.wait_log("configuration rejected")
     equal(agent.stop(), 0, "exit code")
@@ -226,7 +226,7 @@ def test_it_waits_for_a_token_file_that_is_absent_or_empty():
 
 def test_several_agents_on_one_host_need_no_ports():
     schedule = fresh()
-    agents = [Agent([job(schedule, every="1s")], holder=holder, listen=None) for holder in ("node-a", "node-b")]
+    agents = [Agent([job(schedule, every=short_period())], holder=holder, listen=None) for holder in ("node-a", "node-b")]
     for agent in agents:
         agent.wait_log("msg=started")
     check(any("monitoring endpoint not started" in agent.log for agent in agents), "the second one has no page, and says so")
@@ -239,7 +239,7 @@ def test_several_agents_on_one_host_need_no_ports():
 
 
 def test_the_manual_lists_the_metrics_of_agents() -> None:
-    agent = Agent([job(fresh(), every="1s")])
+    agent = Agent([job(fresh(), every=short_period())])
     agent.wait_log("outcome=succeeded")
     metrics = Exposition(agent.page("/metrics"))
     equal(agent.stop(), 0, "exit code")
@@ -250,7 +250,7 @@ def test_the_manual_lists_the_metrics_of_agents() -> None:
 @marks.other_programs
 def test_metrics_pass_promtool():
     good, bad = fresh(), fresh()
-    agent = Agent([job(good, every="1s"), job(bad, "exit 3", every="1s", retry=1)])
+    agent = Agent([job(good, every=short_period()), job(bad, "exit 3", every=short_period(), retry=1)])
     agent.wait_log("outcome=succeeded")
     agent.wait_log("outcome=failed")
     text = agent.page("/metrics")

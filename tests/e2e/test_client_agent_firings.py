@@ -9,7 +9,7 @@ import harness
 import marks
 from client_setups import Balancer
 from fake_clock import fake_clock
-from harness import Cluster, check, equal, unique, wait_for
+from harness import Cluster, check, equal, short_period, unique, wait_for
 from test_backup import restore, save
 from test_client_agent import FIRED, YEAR, Agent, fresh, job, known, nodes
 
@@ -148,7 +148,7 @@ def test_on_failure_gets_the_facts_of_each_failed_attempt():
 @marks.root
 def test_on_failure_runs_as_the_jobs_user():
     hook = 'echo "hook as $(id -un) $HOME"'
-    agent = Agent([job(fresh(), "exit 1", every="1s", user="nobody", on_failure=hook)])
+    agent = Agent([job(fresh(), "exit 1", every=short_period(), user="nobody", on_failure=hook)])
     agent.wait_log(f"hook as nobody {pwd.getpwnam('nobody').pw_dir}\n")
     stop(agent)
 

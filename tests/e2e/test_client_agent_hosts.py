@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from harness import Node, unique, wait_for
+from harness import Node, short_period, unique, wait_for
 from test_client_agent import Agent, fresh, job, nodes
 from test_client_agent_firings import new_path, stop
 
@@ -26,7 +26,7 @@ def test_a_failed_start_is_reported_until_one_succeeds() -> None:
     name, schedule, program = unique("host"), fresh(), new_path("program")
     program.write_text("#!/no/such/interpreter\n", encoding="ascii")
     program.chmod(0o755)
-    agent = Agent([job(schedule, every="1s", command=[str(program)])], holder=name)
+    agent = Agent([job(schedule, every=short_period(), command=[str(program)])], holder=name)
     wait_for(lambda: "can't be run" in cannot_start(name).get(schedule, ""), "it is reported")
     program.unlink()
     program.symlink_to("/bin/true")

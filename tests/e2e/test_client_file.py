@@ -16,7 +16,7 @@ import marks
 from certificates import Issuer
 from client_setups import with_mount
 from clients import Reader, Waiter, wait_waiting
-from harness import Node, check, equal, wait_for
+from harness import Node, check, equal, short_period, wait_for
 from program import DENIED, UNAVAILABLE, USAGE, Client
 from receivers import Notifier, Webhook
 from runs import Run
@@ -173,7 +173,7 @@ def test_an_agent_starts_without_jobs_and_follows_the_file() -> None:
         home.file.write_text(moved.text)
         wait_for(lambda: "from-file" in moved.client.done("hosts"), "a heartbeat at the new endpoint, without a signal")
         foreign = f"{harness.BATON} list --endpoint localhost:{second.http_port}"
-        agent.configure(f"- schedule: a\n  every: 1s\n  ttl: 1m\n  shell: {harness.BATON} list; own=$?; {foreign}; echo $own $? >>$JOURNAL\n")
+        agent.configure(f"- schedule: a\n  every: {short_period()}\n  ttl: 1m\n  shell: {harness.BATON} list; own=$?; {foreign}; echo $own $? >>$JOURNAL\n")
         agent.process.send_signal(signal.SIGHUP)
         equal(agent.wait_lines()[0], f"0 {DENIED}", "nested calls")
         agent.configure("")
@@ -196,7 +196,7 @@ def test_running_clients_outlive_their_first_token() -> None:
         holding = Run(node, "a", "sh", "-c", script, options=["--ttl", "1m"], env=home.variables)
         holding.wait_out("started")
         waiting = Run(node, "a", "true", options=["--ttl", "1m", "--wait", "2m"], holder="b", env=home.variables)
-        agent = FileAgent(f"- schedule: b\n  every: 1s\n  ttl: 1m\n  shell: echo >>$JOURNAL; {script}\n", endpoints=[home.url], env=home.variables)
+        agent = FileAgent(f"- schedule: b\n  every: {short_period()}\n  ttl: 1m\n  shell: echo >>$JOURNAL; {script}\n", endpoints=[home.url], env=home.variables)
         agent.wait_lines()
         with Waiter(node, "a", "stale", secret=cluster.tokens.secrets["hosts"]) as stale:
             wait_waiting(node, "a", 2)

@@ -13,7 +13,7 @@ import time
 import harness
 import marks
 from fleet import Host, process_tree, skewed_clock
-from harness import Cluster, check, equal, shared_cluster, unique, wait_for
+from harness import Cluster, check, equal, shared_cluster, short_period, unique, wait_for
 from runs import environment
 
 # The comments shorten the lock, which a test can't wait a minute for.
@@ -126,7 +126,7 @@ def test_an_edited_line_does_not_repeat_its_firing():
         path.write_text("0 3 * * mon-xyz job\n", encoding="utf-8")
         host.process.send_signal(signal.SIGHUP)
         wait_for(lambda: f"{path}:1: cron:" in host.log, "a wrong crontab is refused")
-        path.write_text(f"# baton: listen=off\n0 3 * * * echo new >>{out}\n@every 1s echo tick >>{out}\n", encoding="utf-8")
+        path.write_text(f"# baton: listen=off\n0 3 * * * echo new >>{out}\n@every {short_period()} echo tick >>{out}\n", encoding="utf-8")
         host.process.send_signal(signal.SIGHUP)
         wait_for(lambda: lines_of(out).count("tick") >= 2, "the added line runs")
     equal([line for line in lines_of(out) if line != "tick"], ["old"], "the runs of the edited line")
@@ -204,7 +204,7 @@ def test_a_restart_after_an_edit_does_not_repeat_the_firing():
     with Host("host", ["--crontab", str(path)], shared_cluster().nodes, offset_s, {"TZ": "UTC", "STATE_DIRECTORY": str(state)}) as host:
         wait_for(lambda: lines_of(out), "the job runs")
         for name, apply in (("reload", lambda: host.process.send_signal(signal.SIGHUP)), ("restart", host.restart), ("again", host.restart)):
-            path.write_text(f"{head}0 3 * * * echo new >>{out}\n@every 1s echo {name} >>{out}\n", encoding="utf-8")
+            path.write_text(f"{head}0 3 * * * echo new >>{out}\n@every {short_period()} echo {name} >>{out}\n", encoding="utf-8")
             apply()
             wait_for(lambda name=name: lines_of(out).count(name) >= 2, "the added line runs")
             check("new" not in lines_of(out), f"the firing is repeated at the step {name}")
@@ -221,7 +221,7 @@ def test_a_new_id_plans_from_now_after_a_reload_and_after_a_restart():
     with Host("host", ["--crontab", str(path)], shared_cluster().nodes, offset_s, env) as host:
         wait_for(lambda: lines_of(out), "the job runs")
         for name, apply in (("reload", lambda: host.process.send_signal(signal.SIGHUP)), ("restart", host.restart)):
-            path.write_text(f"# baton: listen=off schedule={unique(name)}\n{line}@every 1s echo {name} >>{out}\n", encoding="utf-8")
+            path.write_text(f"# baton: listen=off schedule={unique(name)}\n{line}@every {short_period()} echo {name} >>{out}\n", encoding="utf-8")
             apply()
             wait_for(lambda name=name: lines_of(out).count(name) >= 3, "the added line runs")
             equal(lines_of(out).count("job"), 1, f"the runs of the renamed line after a {name}")
@@ -231,7 +231,7 @@ def test_a_new_id_plans_from_now_after_a_reload_and_after_a_restart():
 def test_etc_environment_does_not_override_the_path():
     out, variables = pathlib.Path(harness.ROOT, unique("out")), pathlib.Path(harness.ROOT, unique("environment"))
     variables.write_text('PATH="/opt/bin"\nSITE=shop\n', encoding="utf-8")
-    path = write_crontab(f"# baton: listen=off\n@every 1s echo $PATH $SITE >>{out}\n")
+    path = write_crontab(f"# baton: listen=off\n@every {short_period()} echo $PATH $SITE >>{out}\n")
     script = 'mount --bind "$1" /etc/environment && exec "$2" agent --crontab "$3"'
     env = environment({"BATON_ENDPOINT": f"http://127.0.0.1:{shared_cluster().nodes[0].http_port}", "RUNTIME_DIRECTORY": harness.ROOT})
     with subprocess.Popen(["unshare", "--mount", "sh", "-c", script, "sh", variables, harness.BATON, path], env=env, stderr=subprocess.DEVNULL) as agent:

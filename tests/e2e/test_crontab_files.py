@@ -11,7 +11,7 @@ import time
 import harness
 import marks
 from fleet import Host
-from harness import check, equal, shared_cluster, unique, wait_for
+from harness import check, equal, shared_cluster, short_period, unique, wait_for
 from program import Client
 from receivers import Notifier, Webhook
 from runs import environment
@@ -95,7 +95,7 @@ def test_errors_cost_only_their_file_or_line() -> None:
     write(site.root / "a", yearly(*(f"a{i}" for i in range(60))))  # more than the status lists
     write(site.root / "b", "0 0 31 2 * true\n" + yearly("a0", "b"))
     write(site.root / "open", yearly("open"), mode=0o666)
-    tab = write(site.root / "shop", f"@every 2s touch {ran}\n")
+    tab = write(site.root / "shop", f"@every {short_period()} touch {ran}\n")
     with site.agent(site.root) as host:
         wait_for(ran.exists, "the first run")
         write(tab, "hunter2 * * * * true\n")
@@ -226,7 +226,7 @@ def test_a_file_written_in_pieces_waits_and_delays_no_other() -> None:
 
 def test_log_status_and_notification_name_the_line() -> None:
     site = Site()
-    tab = write(site.root / "tab", "# hunter2\n# baton: schedule=bill description=Invoices on_failure=false\n@every 2s false hunter2\n")
+    tab = write(site.root / "tab", f"# hunter2\n# baton: schedule=bill description=Invoices on_failure=false\n@every {short_period()} false hunter2\n")
     with site.agent(tab) as host, Webhook() as webhook:
         site.wait_status(f"Defined in {tab}:3: Invoices")
         host.wait_logged("on_failure failed")
@@ -312,7 +312,7 @@ def test_a_users_crontab_does_not_reboot_the_host() -> None:
     site = Site()
     with open_directory() as out:
         jobs = {"own": "reboot_if=true", "default": ""}
-        text = "".join(f"# baton: job={name} hosts=each {keys}\n@every 1s echo >>{out}/{name}\n" for name, keys in jobs.items())
+        text = "".join(f"# baton: job={name} hosts=each {keys}\n@every {short_period()} echo >>{out}/{name}\n" for name, keys in jobs.items())
         tab = write(site.root / "nobody", f"# baton defaults: reboot_if=true reboot_command=true\n{text}", NOBODY, 0o600)
         with site.agent(tab, STATE_DIRECTORY=str(out)):
             wait_for(lambda: all(len(lines_of(out / name)) >= 2 for name in jobs), "both jobs have run twice")
@@ -330,7 +330,7 @@ def test_all_that_a_users_crontab_starts_runs_as_that_user() -> None:
         for part in parts:
             write(out / part, f"#!/bin/sh\nid >>{out}/{part}.id\n", mode=0o755)
         keys = f"schedule=mine only_if={out}/only_if on_failure={out}/on_failure"
-        write(site.root / "nobody", f"MAILTO=ops\n# baton: {keys}\n@every 2s {out}/job; echo text; false\n" + yearly("taken"), NOBODY, 0o600)
+        write(site.root / "nobody", f"MAILTO=ops\n# baton: {keys}\n@every {short_period()} {out}/job; echo text; false\n" + yearly("taken"), NOBODY, 0o600)
         write(site.root / "root", yearly("taken"))
         expected = subprocess.check_output(["id", "nobody"], text=True).strip()
         with site.agent(site.root, PATH=f"{out}:{os.environ['PATH']}"):
@@ -367,8 +367,8 @@ def test_spool_files_and_lines_start_when_their_user_appears() -> None:
     site = Site()
     with open_directory() as out:
         passwd = write(site.root / "passwd", "root:x:0:0::/:/bin/sh\n")
-        write(site.root / "spool/cron/crontabs/late", f"@every 2s id -un >>{out}/late\n", STRANGER, 0o600)
-        write(site.root / "spool/cron/crontabs/restored", f"@every 2s id -un >>{out}/restored\n", 0, 0o600)
+        write(site.root / "spool/cron/crontabs/late", f"@every {short_period()} id -un >>{out}/late\n", STRANGER, 0o600)
+        write(site.root / "spool/cron/crontabs/restored", f"@every {short_period()} id -un >>{out}/restored\n", 0, 0o600)
         host = site.agent(pathlib.Path("/var/spool/cron/crontabs"))
         script = f'mount --bind {passwd} /etc/passwd && mount --bind {site.root}/spool /var/spool && exec "$@"'
         command = ["unshare", "--mount", "sh", "-c", script, "sh", harness.BATON, "agent", *host.arguments]

@@ -9,7 +9,7 @@ from pathlib import Path
 import harness
 import marks
 from fleet import Host
-from harness import Cluster, check, equal, wait_for
+from harness import Cluster, check, equal, short_period, wait_for
 from runs import children
 from test_crontab import baton, lines_of, open_directory, write_crontab
 
@@ -33,7 +33,7 @@ def mock_sendmail(out: Path, first: str = ":") -> dict[str, str]:
 def gated_job(out: Path) -> list[str]:
     """Returns the agent's arguments. The job creates `started` and then waits for `gate`."""
     line = f"cd {out}; echo before; touch started; while [ -e started -a ! -e gate ]; do sleep 0.1; done; echo after"
-    return ["--crontab", str(write_crontab(f"MAILTO=ops\n@every 1s [ -e {out}/started ] || {{ {line}; }}\n")), "--set", "listen=off"]
+    return ["--crontab", str(write_crontab(f"MAILTO=ops\n@every {short_period()} [ -e {out}/started ] || {{ {line}; }}\n")), "--set", "listen=off"]
 
 
 def bodies(out: Path) -> list[str]:
@@ -98,7 +98,7 @@ def test_a_missing_sendmail_gets_one_warning() -> None:
 def test_a_users_own_crontab_inherits_nothing() -> None:
     with Cluster() as cluster, open_directory() as out:
         cluster.start()
-        own, roots = [write_crontab(f"@every 1s echo $USER ${{SHOP-unset}} $(pwd -P) >>{out}/{name}\n") for name in ("own", "roots")]
+        own, roots = [write_crontab(f"@every {short_period()} echo $USER ${{SHOP-unset}} $(pwd -P) >>{out}/{name}\n") for name in ("own", "roots")]
         own = Path(shutil.move(own, out / "nobody"))
         shutil.chown(own, "nobody")
         arguments = [f"--crontab={own}", f"--crontab={roots}", "--inherit", "--set", "listen=off"]

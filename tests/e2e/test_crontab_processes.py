@@ -12,7 +12,7 @@ import harness
 import marks
 from client_setups import with_mount
 from fleet import Host, send
-from harness import check, equal, shared_cluster, unique, wait_for
+from harness import check, equal, shared_cluster, short_period, unique, wait_for
 from runs import Run, children, environment, is_alive
 from test_crontab import baton, lines_of, open_directory, write_crontab
 
@@ -75,8 +75,8 @@ def test_a_job_finishes_after_sigterm_and_its_background_work_runs_on() -> None:
 def test_sigquit_waits_only_for_a_drain_that_is_set() -> None:
     endless, drained = unique("endless"), unique("drained")
     crontab = (
-        f"# baton: job={endless}\n@every 1s echo $$ >pid; exec sleep 1000\n"
-        f"# baton: job={drained} drain=7d\n@every 1s touch started; {GATE} go && touch finished"
+        f"# baton: job={endless}\n@every {short_period()} echo $$ >pid; exec sleep 1000\n"
+        f"# baton: job={drained} drain=7d\n@every {short_period()} touch started; {GATE} go && touch finished"
     )
     with open_directory() as home, agent_in(home, crontab) as agent:
         pid = read_pid(home / "pid")
@@ -232,7 +232,7 @@ def test_a_kept_baton_run_leaves_no_cgroup() -> None:
 
 
 def test_home_is_entered_at_each_start() -> None:
-    with open_directory() as out, agent_in(out, f"HOME={out}/home\n# baton: only_if=true\n@every 1s pwd >>{out}/seen"):
+    with open_directory() as out, agent_in(out, f"HOME={out}/home\n# baton: only_if=true\n@every {short_period()} pwd >>{out}/seen"):
         wait_for(lambda: "/" in lines_of(out / "seen"), "the job runs without its home")
         (out / "home").mkdir()
         wait_for(lambda: str(out / "home") in lines_of(out / "seen"), "the job runs in its home")
@@ -242,7 +242,7 @@ def test_home_is_entered_at_each_start() -> None:
 def test_a_line_does_not_run_while_its_account_has_expired() -> None:
     for what, fields in (("account", "1:::::1:"), ("password", "1::30::::")):
         name = unique("expired")
-        crontab = f"# baton defaults: user=nobody\n# baton: schedule={name}\n@every 1s touch ran line\n# baton: schedule={name}-if only_if='touch ran'\n@every 1s true"
+        crontab = f"# baton defaults: user=nobody\n# baton: schedule={name}\n@every {short_period()} touch ran line\n# baton: schedule={name}-if only_if='touch ran'\n@every {short_period()} true"
         with open_directory() as home:
             (home / "shadow").write_text(f"nobody:*:{fields}\n", encoding="utf-8")
             with agent_in(home, crontab, with_mount(str(home / "shadow"), "/etc/shadow")) as agent:
@@ -258,7 +258,7 @@ def test_a_line_does_not_run_while_its_account_has_expired() -> None:
 def test_an_expired_root_stops_system_lines_only_where_debians_cron_would() -> None:
     for program, pam_service, runs in (("crond", "crond", True), ("cron", "crond", True), ("crond", "cron", True), ("cron", "cron", False)):
         name = unique("system")
-        crontab = f"# baton: job={name}-root only_if=true\n@every 1s root touch ran\n# baton: job={name}-other\n@every 1s nobody touch other"
+        crontab = f"# baton: job={name}-root only_if=true\n@every {short_period()} root touch ran\n# baton: job={name}-other\n@every {short_period()} nobody touch other"
         with open_directory() as home:
             (home / "shadow").write_text("root:*:1::30::::\nnobody:*:1::30::::\n", encoding="utf-8")
             wrapper = with_mount(str(home / "shadow"), "/etc/shadow")

@@ -11,7 +11,7 @@ import time
 
 import harness
 import marks
-from harness import check, equal, free_port, unique, wait_for
+from harness import check, equal, free_port, short_period, unique, wait_for
 from receivers import Webhook
 from runs import environment
 
@@ -161,7 +161,7 @@ def test_one_host_has_every_role() -> None:
         equal(host.files(), before, "the files after repeats")
         public = {name for name in before if (host.etc / name).stat().st_mode & 0o077}
         equal(public, {"ca.pem", "node.env", "client.env", "agent.yaml"}, "files that others can read")
-        host.write("agent.yaml", "  - schedule: hello\n    every: 2s\n    shell: exit 1\n", "a")
+        host.write("agent.yaml", f"  - schedule: hello\n    every: {short_period()}\n    shell: exit 1\n", "a")
         webhook.wait("hello", "failing")
         subjects = host.root / "var/lib/baton-notify/subjects"
         wait_for(lambda: subjects.exists() and "[baton]" in subjects.read_text(), "the command gets the message")
