@@ -64,9 +64,9 @@ class Process:
     def logged(self, *levels: str) -> list[str]:
         return [event["line"] for event in self.seen("log") if event["level"] in levels]
 
-    def wait_exit(self) -> None:
+    def wait_exit(self, seconds: float = PATIENCE_S) -> None:
         try:
-            equal(self.process.wait(PATIENCE_S), 0, f"the exit code after {self}")
+            equal(self.process.wait(seconds), 0, f"the exit code after {self}")
         except subprocess.TimeoutExpired:
             raise Failure(f"the program does not exit after {self}") from None
         with self.changed:

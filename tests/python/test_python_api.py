@@ -8,10 +8,12 @@ from call import Process
 from fixtures import shared_node, url
 from python_setup import PACKAGE, PYTHON, directory
 
+CLASS_S = 300  # one process runs dozens of cases, but the default timeout is meant for a single call
+
 
 def run_cases(name):
     script = str(pathlib.Path(__file__).with_name("api_cases.py"))
-    Process([*PYTHON, script, name], {"PYTHONPATH": str(PACKAGE), "BATON_ENDPOINT": url(shared_node())}).wait_exit()
+    Process([*PYTHON, script, name], {"PYTHONPATH": str(PACKAGE), "BATON_ENDPOINT": url(shared_node())}).wait_exit(CLASS_S)
 
 
 def test_the_synchronous_api():
