@@ -120,6 +120,21 @@ uint64_t grant_for_an_hour(struct fixture *f, const char *holder)
     return fixture_grant(f, (struct ask){.holder = holder, .ttl_ms = HOUR_MS});
 }
 
+void run_planned(struct fixture *f, int64_t s)
+{
+    firings_tick_at(f, s);
+    firings_run(f, s, RUN_SUCCEEDED);
+}
+
+void run_extra(struct fixture *f, const char *host, int64_t s)
+{
+    char name[32] = "";
+    (void)snprintf(name, sizeof name, "batch-%d", (int)s);
+    firings_at(f, s);
+    uint64_t token = firings_grant(f, (struct firing_ask){.holder = host, .occurrence = name});
+    expect_code(fixture_release(f, "job", token, RUN_SUCCEEDED), OUTCOME_DONE);
+}
+
 const char *member_id(const char *host, const char *end)
 {
     static char id[32];

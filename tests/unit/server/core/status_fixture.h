@@ -47,6 +47,11 @@ void outage(struct fixture *f, int64_t s);
 void entry_at(struct fixture *f, int64_t s);
 uint64_t grant_for_an_hour(struct fixture *f, const char *holder);
 
+/* "h1" runs the firing at `s`. */
+void run_planned(struct fixture *f, int64_t s);
+/* The host runs the job at `s`, under a name that is no instant. */
+void run_extra(struct fixture *f, const char *host, int64_t s);
+
 /* ---- rolling jobs ---- */
 
 /* Returns "job@HOST" followed by `end`. The string is valid until the next call. */

@@ -5,28 +5,11 @@
 #include <stdint.h>
 
 #include <cmocka.h>
-#include <stdio.h>
 
 #include "specimen.h"
 #include "status_fixture.h"
 
 /* ---- a host that names its firings in another way ---- */
-
-static void run_planned(struct fixture *f, int64_t s)
-{
-    firings_tick_at(f, s);
-    firings_run(f, s, RUN_SUCCEEDED);
-}
-
-/* The host runs the job under a name that is no instant. */
-static void run_extra(struct fixture *f, const char *host, int64_t s)
-{
-    char name[32] = "";
-    (void)snprintf(name, sizeof name, "batch-%d", (int)s);
-    firings_at(f, s);
-    uint64_t token = firings_grant(f, (struct firing_ask){.holder = host, .occurrence = name});
-    expect_code(fixture_release(f, "job", token, RUN_SUCCEEDED), OUTCOME_DONE);
-}
 
 /* "h2" repeats the firings at 0 and 60, ten seconds after each. */
 static void open_running_twice(struct fixture *f)

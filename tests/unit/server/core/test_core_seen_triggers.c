@@ -7,7 +7,7 @@
 #include <cmocka.h>
 #include <stdio.h>
 
-#include "firings.h"
+#include "status_fixture.h"
 
 #define HOUR_S   3600
 #define NO_RERUN (-T0_S)
@@ -235,16 +235,6 @@ static void stopping_a_trigger_ends_only_the_firing_that_shares_its_run(void **s
     fixture_close(&f);
 }
 
-static void add_participant(struct fixture *f, const char *id, const char *host)
-{
-    const struct timetable_definition hourly = every((struct timetable_definition){.every_ms = HOUR_MS});
-    struct command put = firings_put_command(f, host, (struct declaration){.definition = hourly});
-    put.put_timetable.schedule_id = slice_of(id);
-    put.put_timetable.has_constraints = true;
-    put.put_timetable.constraints = (struct constraints){.job = slice_of("job"), .parallel = 1};
-    expect_code(fixture_apply(f, &put), OUTCOME_DONE);
-}
-
 /* Only h2 needs the trigger, because h1 has one of its own. */
 static void a_trigger_for_some_hosts_continues_the_newest_round_or_else_its_own(void **state)
 {
@@ -252,8 +242,9 @@ static void a_trigger_for_some_hosts_continues_the_newest_round_or_else_its_own(
     for (int has_round = 0; has_round <= 1; has_round++) {
         struct fixture f;
         firings_open(&f);
-        add_participant(&f, "job@h1", "h1");
-        add_participant(&f, "job@h2", "h2");
+        const struct declaration hourly = {.definition = every((struct timetable_definition){.every_ms = HOUR_MS})};
+        declare_member(&f, "h1", (struct constraints){.parallel = 1}, hourly);
+        declare_member(&f, "h2", (struct constraints){.parallel = 1}, hourly);
         if (has_round) {
             expect_code(firings_trigger(&f, "for all"), OUTCOME_DONE);
         }

@@ -413,15 +413,10 @@ static void a_new_failure_ends_an_ack_even_after_its_run_is_forgotten(void **sta
 
 /* ---- double runs ---- */
 
-/* "h1" runs the firing at `s`. Then the host runs the job again, under a name that is no instant. */
 static void run_twice(struct fixture *f, int64_t s, const char *host)
 {
-    char name[32] = "";
-    (void)snprintf(name, sizeof name, "batch-%d", (int)s);
-    firings_tick_at(f, s);
-    firings_run(f, s, RUN_SUCCEEDED);
-    uint64_t token = firings_grant(f, (struct firing_ask){.holder = host, .occurrence = name});
-    expect_code(fixture_release(f, "job", token, RUN_SUCCEEDED), OUTCOME_DONE);
+    run_planned(f, s);
+    run_extra(f, host, s);
 }
 
 /* The host declares its own period, and runs the firing at `s`. */
