@@ -10,6 +10,13 @@ set(SLOW_TESTS contract_fixed contract_rules_3 sim_fixed sim_fixed_short
                test_agent_load_size test_base_time test_client_install test_codec_frame test_storage_crash test_storage_damage
                test_time_cron test_time_cron_calendar)
 
+# The timeout only ends a test that hangs. With a sanitizer, a group of fleet scenarios needs minutes of CPU, and shares the CPUs.
+if(BATON_SANITIZE)
+    set(TEST_TIMEOUT_S 3600)
+else()
+    set(TEST_TIMEOUT_S 600)
+endif()
+
 # baton_add_test(NAME COMMAND … [LABELS …]): one ctest test. The label `long` moves it from `tests/run.sh` to `tests/run.sh extra`.
 function(baton_add_test name)
     cmake_parse_arguments(TEST "" "" "COMMAND;LABELS" ${ARGN})
@@ -19,7 +26,7 @@ function(baton_add_test name)
         list(APPEND TEST_LABELS slow)
         set_tests_properties(${name} PROPERTIES COST 100)
     endif()
-    set_tests_properties(${name} PROPERTIES LABELS "${TEST_LABELS}" TIMEOUT 600)
+    set_tests_properties(${name} PROPERTIES LABELS "${TEST_LABELS}" TIMEOUT ${TEST_TIMEOUT_S})
 endfunction()
 
 # baton_test(NAME SOURCES … LINK … [LABELS …]): a test program. If the first library is baton_MODULE, MODULE is one of its labels.
