@@ -143,7 +143,8 @@ static const char *finding_name_shown(const struct finding *finding)
 static bool finding_awaits_job(const struct history *history, const struct finding *finding, const struct probe *probe)
 {
     int hops = 0;
-    for (; finding_is_problem(finding) && strstr(finding->next, "baton status ") == finding->next; hops++) {
+    for (; finding != NULL && finding_is_problem(finding) && strstr(finding->next, "baton status ") == finding->next;
+         hops++) {
         const int shown = history_find_job(history, finding_name_shown(finding));
         finding = shown != NONE && hops < JOBS_MAX ? probe->jobs[shown] : NULL;
     }
