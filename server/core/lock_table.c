@@ -48,6 +48,7 @@ struct lock_table *lock_table_open(void)
     pools_open(table);
     forgetting_open(table);
     buffer_init(&table->scratch);
+    buffer_init(&table->spare_scratch);
     buffer_init(&table->deleted.schedule);
     return table;
 }
@@ -78,6 +79,7 @@ void lock_table_close(struct lock_table *table)
     free(table->snapshot.chunks);
     free(table->batch);
     buffer_close(&table->scratch);
+    buffer_close(&table->spare_scratch);
     buffer_close(&table->status.entries);
     buffer_close(&table->deleted.schedule);
     free(table);

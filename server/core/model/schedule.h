@@ -95,8 +95,9 @@ void schedule_draft_init(struct schedule_draft *draft, struct slice id);
 void schedule_draft_copy(struct schedule_draft *draft, const struct schedule_image *image);
 void schedule_unpack(const struct schedule *schedule, struct schedule_draft *draft);
 
-/* Packs the draft into a new block, which the caller frees with free(). The caller's `scratch` buffer is overwritten.
- * Afterwards the draft's slices point into `scratch`, except for generated idempotency keys. */
+/* Packs the draft into a new block, which the caller frees with free(). The caller's `scratch` buffer is overwritten,
+ * so no slice of the draft may point into that buffer. Afterwards the draft's slices point into `scratch`, except
+ * for generated idempotency keys. */
 struct schedule *schedule_pack(struct schedule_draft *draft, uint32_t epoch, struct buffer *scratch);
 
 /* The fields that the table's indexes need. They can be read without unpacking the rest of the schedule. */

@@ -14,7 +14,7 @@
 /* Unpacks the schedule into the table's draft. Returns NULL, with an empty draft, if the schedule is unknown. */
 struct table_handle *table_open_draft(struct lock_table *table, struct slice schedule_id);
 /* Unpacks a stored schedule into the table's draft. Call it to keep using a draft after `table_keep`, which leaves the
- * draft's slices pointing into a scratch buffer that the next change of any schedule overwrites. After reopening, the
+ * draft's slices pointing into a scratch buffer that later changes of any schedule overwrite. After reopening, the
  * slices are valid for as long as this schedule is unchanged. */
 void table_reopen_draft(struct lock_table *table, const struct table_handle *handle);
 

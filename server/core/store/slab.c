@@ -177,10 +177,20 @@ static struct table_handle *take_slot(struct lock_table *table)
     return handle;
 }
 
+/* A draft that has just been stored points into `scratch`. The two buffers take turns, so that the draft can be changed
+ * and stored again without overwriting its own strings. */
+static struct schedule *pack_draft(struct lock_table *table, struct schedule_draft *draft)
+{
+    const struct buffer last = table->scratch;
+    table->scratch = table->spare_scratch;
+    table->spare_scratch = last;
+    return schedule_pack(draft, table->epoch, &table->scratch);
+}
+
 struct table_handle *table_add_unindexed(struct lock_table *table, struct schedule_draft *draft)
 {
     struct table_handle *handle = take_slot(table);
-    struct schedule *schedule = schedule_pack(draft, table->epoch, &table->scratch);
+    struct schedule *schedule = pack_draft(table, draft);
     set_slot(table, handle->slot, schedule);
     table->state_bytes += schedule->counted_bytes;
     table->n_schedules++;
@@ -200,7 +210,7 @@ static void table_replace(struct lock_table *table, struct table_handle *handle,
 {
     struct schedule *before = table_schedule(table, handle);
     index_change(table, handle, &draft->image);
-    struct schedule *schedule = schedule_pack(draft, table->epoch, &table->scratch);
+    struct schedule *schedule = pack_draft(table, draft);
     set_slot(table, handle->slot, schedule);
     table->state_bytes += schedule->counted_bytes;
     table->state_bytes -= before->counted_bytes;

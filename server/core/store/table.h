@@ -208,7 +208,8 @@ struct lock_table {
 
     struct schedule_draft draft;
     struct schedule_draft other; /* a second draft, to read another schedule or the old version of this one */
-    struct buffer scratch;
+    struct buffer scratch;       /* the last draft was packed here */
+    struct buffer spare_scratch;
     struct grant_view outcome_holders[LIMIT_SLOTS];
     struct run_view outcome_runs[LIMIT_SLOTS];
     struct grant_view view_holders[LIMIT_SLOTS];

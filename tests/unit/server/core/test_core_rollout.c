@@ -52,6 +52,31 @@ static void a_new_member_gets_no_more_triggers_than_fit(void **state)
     fixture_close(&f);
 }
 
+/* A declaration without constraints stores the schedule twice: with its timetable, and then with the trigger. */
+static void a_host_that_returns_to_an_open_trigger_keeps_its_history(void **state)
+{
+    (void)state;
+    struct firing_view views[3];
+    firings_open(&f);
+    join(&f, "h2", false);
+    tick_all_at(&f, 0);
+    member_run(&f, "h2", RUN_SUCCEEDED);
+    time_out(&f, "h2");
+    forget(&f, "h2");
+    firings_at(&f, 600);
+    join_with(&f, "h1", staged);
+    expect_code(firings_trigger(&f, "first"), OUTCOME_DONE);
+    beat(&f, (struct beat){.host = "h2", .jobs = "job@h2\n"});
+    struct command put = firings_put_command(&f, "h2", (struct declaration){.definition = every(HOURLY)});
+    put.put_timetable.schedule_id = slice_of("job@h2");
+    expect_code(fixture_apply(&f, &put), OUTCOME_DONE);
+    assert_int_equal(lock_table_firings(f.table, slice_of("job@h2"), 3, views), 2);
+    assert_int_not_equal(views[0].record.trigger, 0);
+    assert_int_equal(views[1].record.state, FIRING_SUCCEEDED);
+    expect_text(views[1].record.holder, "h2");
+    fixture_close(&f);
+}
+
 static void ignore_host(void *arg, struct slice host, const struct firing_view *firing)
 {
     (void)arg, (void)host, (void)firing;
@@ -113,6 +138,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_new_job_waits_for_a_host_that_had_it_before),
         cmocka_unit_test(a_new_member_gets_no_more_triggers_than_fit),
+        cmocka_unit_test(a_host_that_returns_to_an_open_trigger_keeps_its_history),
         cmocka_unit_test(a_round_counts_the_hosts_that_joined_before_the_next_one_as_late),
         cmocka_unit_test(a_removed_job_keeps_its_rounds_until_it_returns_as_a_plain_one),
     };
