@@ -76,14 +76,13 @@ static struct judgement judge_participants(struct lock_table *table, struct slic
         if (is_former && !has_corrections(table)) {
             continue;
         }
-        bool is_indexed = uses_index && mark->value == pool_progress(query.instant_s, verdict);
-        if (!is_indexed || (query.omits_paused_host && verdict < PARENT_SUCCEEDED)) {
+        bool depends_on_pause = query.omits_paused_host && verdict < PARENT_SUCCEEDED;
+        if (uses_index && mark->value == pool_progress(query.instant_s, verdict) && !depends_on_pause) {
+            at = pool_seek(table, progress, pool_progress(query.instant_s + 1, PARENT_PENDING));
+        } else {
             query.is_excused = is_former || drains_find(table, mark->entry->host) != NULL;
             query.has_host_pause = freezes_pause_host(table, mark->entry->id, job, NULL);
             verdict = verdict_of_slot(table, mark->entry->slot, &query);
-        }
-        if (is_indexed && mark->value == pool_progress(query.instant_s, verdict)) {
-            at = pool_seek(table, progress, pool_progress(query.instant_s + 1, PARENT_PENDING));
         }
         if (verdict < first.verdict ||
             (verdict == first.verdict && slice_compare(mark->entry->id, first.schedule_id) < 0)) {

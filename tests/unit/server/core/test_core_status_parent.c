@@ -195,6 +195,31 @@ static void from_version_12_a_paused_host_does_not_hold_a_parent_that_has_anothe
     }
 }
 
+/* One host was refused for a pause of the whole job. The other was paused alone, and is resumed. */
+static void a_child_waits_for_a_resumed_host_whatever_its_name(void **state)
+{
+    (void)state;
+    static const char *const hosts[] = {"h1", "h2"};
+    for (size_t resumed = 0; resumed < 2; resumed++) {
+        struct fixture f;
+        struct parent_query query;
+        open_rolling(&f, false);
+        firings_add_job(&f, "child", HOURLY, slice_of("job\n"));
+        expect_code(fixture_put_freeze(&f, member_id(hosts[resumed], ""), HOUR_MS), OUTCOME_DONE);
+        tick_all_at(&f, 0);
+        expect_code(fixture_put_freeze(&f, "job", HOUR_MS), OUTCOME_DONE);
+        expect_code(member_ask(&f, hosts[1 - resumed], FIRING_REASON_NONE), OUTCOME_FROZEN);
+        expect_code(fixture_delete_freeze(&f, "job"), OUTCOME_DONE);
+        expect_code(fixture_delete_freeze(&f, member_id(hosts[resumed], "")), OUTCOME_DONE);
+        struct command request = firings_acquire_command(&f, (struct firing_ask){0});
+        request.acquire.schedule_id = slice_of("child");
+        assert_true(lock_table_parents(f.table, &request.acquire, &query));
+        request.acquire.parents = (struct parent_facts){query.hash, T0_S, {T0_S}};
+        expect_code(fixture_apply(&f, &request), OUTCOME_PARENT_PENDING);
+        fixture_close(&f);
+    }
+}
+
 /* ---- parents with more than STEP_SCHEDULES hosts ---- */
 
 /* These names sort before "h1". The string is valid until the next call. */
@@ -245,6 +270,7 @@ int main(void)
         cmocka_unit_test(the_pause_of_a_drained_host_does_not_hold_a_parent),
         cmocka_unit_test(the_pause_of_one_host_does_not_hold_a_running_parent),
         cmocka_unit_test(from_version_12_a_paused_host_does_not_hold_a_parent_that_has_another),
+        cmocka_unit_test(a_child_waits_for_a_resumed_host_whatever_its_name),
         cmocka_unit_test(the_searches_for_a_waiting_and_a_paused_host_are_bounded),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
