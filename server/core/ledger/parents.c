@@ -50,6 +50,14 @@ static enum parent_verdict verdict_of_slot(struct lock_table *table, uint32_t sl
     return has_corrections(table) ? verdict_on_firing(&table->other, query) : verdict_on_instant(&table->other, query);
 }
 
+static enum parent_verdict verdict_of_participant(struct lock_table *table, const struct pool_entry *entry,
+                                                  struct verdict_query query)
+{
+    query.is_excused = entry->rolling.participation == PARTICIPATION_NONE || drains_find(table, entry->host) != NULL;
+    query.has_host_pause = freezes_pause_host(table, entry->id, entry->job, NULL);
+    return verdict_of_slot(table, entry->slot, &query);
+}
+
 /* Whether the precomputed verdicts in the index POOL_PROGRESS, one for each participant of the parent `job`, can be
  * used for the child's firing in `query`. Before feature version 6, they never can. From then on, they can for a
  * planned firing, and for a trigger that is not a rerun and is newer than the parent's triggers. */
@@ -76,13 +84,12 @@ static struct judgement judge_participants(struct lock_table *table, struct slic
         if (is_former && !has_corrections(table)) {
             continue;
         }
-        bool depends_on_pause = query.omits_paused_host && verdict < PARENT_SUCCEEDED;
-        if (uses_index && mark->value == pool_progress(query.instant_s, verdict) && !depends_on_pause) {
+        bool is_indexed = uses_index && mark->value == pool_progress(query.instant_s, verdict);
+        if (!is_indexed || (query.omits_paused_host && verdict < PARENT_SUCCEEDED)) {
+            verdict = verdict_of_participant(table, mark->entry, query);
+        }
+        if (is_indexed && mark->value == pool_progress(query.instant_s, verdict)) {
             at = pool_seek(table, progress, pool_progress(query.instant_s + 1, PARENT_PENDING));
-        } else {
-            query.is_excused = is_former || drains_find(table, mark->entry->host) != NULL;
-            query.has_host_pause = freezes_pause_host(table, mark->entry->id, job, NULL);
-            verdict = verdict_of_slot(table, mark->entry->slot, &query);
         }
         if (verdict < first.verdict ||
             (verdict == first.verdict && slice_compare(mark->entry->id, first.schedule_id) < 0)) {
@@ -92,12 +99,28 @@ static struct judgement judge_participants(struct lock_table *table, struct slic
     return first;
 }
 
+/* `judge_participants` stops at the first host of a round that is PARENT_FROZEN. Returns whether another such host is
+ * pending after all, because its own pause has ended, or because it is paused and still runs another firing. */
+static bool has_pending_paused_host(struct lock_table *table, struct slice job, struct verdict_query query)
+{
+    struct pool_cursor at = pool_seek(table, (struct pool){POOL_MAYBE_PENDING, job, query.trigger != 0}, 0);
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+        if (verdict_of_participant(table, mark->entry, query) == PARENT_PENDING) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Judges a rolling job without its paused hosts, unless the whole job is paused or no other host takes part. */
 static struct judgement judge_round(struct lock_table *table, struct slice job, struct verdict_query query)
 {
     query.omits_paused_host =
         table->numbers.rules_version >= RULES_VERSION_PAUSED_HOSTS && freezes_find_over(table, job) == NULL;
     const struct judgement found = judge_participants(table, job, query);
+    if (query.omits_paused_host && found.verdict == PARENT_FROZEN && has_pending_paused_host(table, job, query)) {
+        return (struct judgement){.verdict = PARENT_PENDING};
+    }
     if (!query.omits_paused_host || found.verdict <= PARENT_SUCCEEDED) {
         return found;
     }

@@ -13,9 +13,9 @@
 
 /* Unpacks the schedule into the table's draft. Returns NULL, with an empty draft, if the schedule is unknown. */
 struct table_handle *table_open_draft(struct lock_table *table, struct slice schedule_id);
-/* Unpacks a stored schedule into the table's draft. Call it to keep using a draft after `table_keep`, which leaves the
- * draft's slices pointing into a scratch buffer that later changes of any schedule overwrite. After reopening, the
- * slices are valid for as long as this schedule is unchanged. */
+/* Unpacks a stored schedule into the table's draft. `table_keep` leaves the draft's slices pointing into a scratch
+ * buffer that later changes of any schedule overwrite. Reopen the draft if its slices must outlive those changes: they
+ * are then valid for as long as this schedule is unchanged. */
 void table_reopen_draft(struct lock_table *table, const struct table_handle *handle);
 
 /* Whether the schedule is the lock of a notifier. A notifier's lock does not count as a job, and is granted even while

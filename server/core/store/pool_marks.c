@@ -64,6 +64,19 @@ bool participant_has_failed(const struct schedule_image *image)
 
 /* ---- marks for the jobs that depend on this one ---- */
 
+static void mark_verdict(struct marking *marking, struct verdict_query query)
+{
+    struct schedule_draft *draft = marking->draft;
+    const struct slice job = marking->entry->job;
+    uint64_t key = query.trigger != 0;
+    enum parent_verdict verdict = verdict_on_firing(draft, &query);
+    mark_if(true, marking, (struct pool){POOL_PROGRESS, job, key}, pool_progress(query.instant_s, verdict));
+    query.omits_paused_host = true;
+    bool may_be_pending =
+        verdict == PARENT_FROZEN && (draft->image.n_grants > 0 || verdict_on_firing(draft, &query) == PARENT_PENDING);
+    mark_if(may_be_pending, marking, (struct pool){POOL_MAYBE_PENDING, job, key}, 0);
+}
+
 static void mark_progress(struct marking *marking)
 {
     struct schedule_draft *draft = marking->draft;
@@ -71,11 +84,9 @@ static void mark_progress(struct marking *marking)
     struct verdict_query query = {.instant_s = verdict_newest_instant_s(draft),
                                   .is_excused = marking->entry->is_drained ||
                                                 draft->image.rolling.participation == PARTICIPATION_NONE};
-    mark_if(true, marking, pool_of(POOL_PROGRESS, job),
-            pool_progress(query.instant_s, verdict_on_firing(draft, &query)));
+    mark_verdict(marking, query);
     query.trigger = LIMIT_NUMBER_MAX + 1;
-    mark_if(true, marking, (struct pool){POOL_PROGRESS, job, 1},
-            pool_progress(query.instant_s, verdict_on_firing(draft, &query)));
+    mark_verdict(marking, query);
     uint64_t trigger = verdict_newest_trigger(draft, query.instant_s);
     mark_if(trigger != 0, marking, pool_of(POOL_TRIGGERED, job), LIMIT_NUMBER_MAX - trigger);
 }

@@ -38,6 +38,9 @@ enum pool_kind {
      * (`pool_progress`). Each schedule has two marks: key 0 is for a planned firing of the dependent job, and key 1 for
      * a triggered firing. */
     POOL_PROGRESS,
+    /* The schedules that are PARENT_FROZEN in POOL_PROGRESS, but can be PARENT_PENDING once the pauses of single hosts
+     * are considered. Key: as in POOL_PROGRESS. */
+    POOL_MAYBE_PENDING,
     /* The schedules of POOL_PROGRESS that were triggered since their newest planned firing. Value: LIMIT_NUMBER_MAX −
      * the number of the newest trigger. */
     POOL_TRIGGERED,

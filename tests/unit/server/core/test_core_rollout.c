@@ -52,7 +52,7 @@ static void a_new_member_gets_no_more_triggers_than_fit(void **state)
     fixture_close(&f);
 }
 
-/* A declaration without constraints stores the schedule twice: with its timetable, and then with the trigger. */
+/* A declaration without constraints stores one draft twice: with the timetable, and then with the trigger. */
 static void a_host_that_returns_to_an_open_trigger_keeps_its_history(void **state)
 {
     (void)state;

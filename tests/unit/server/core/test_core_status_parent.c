@@ -195,6 +195,16 @@ static void from_version_12_a_paused_host_does_not_hold_a_parent_that_has_anothe
     }
 }
 
+static const struct outcome *ask_as_child(struct fixture *f)
+{
+    struct parent_query query;
+    struct command request = firings_acquire_command(f, (struct firing_ask){0});
+    request.acquire.schedule_id = slice_of("child");
+    assert_true(lock_table_parents(f->table, &request.acquire, &query));
+    request.acquire.parents = (struct parent_facts){query.hash, T0_S, {T0_S}};
+    return fixture_apply(f, &request);
+}
+
 /* One host was refused for a pause of the whole job. The other was paused alone, and is resumed. */
 static void a_child_waits_for_a_resumed_host_whatever_its_name(void **state)
 {
@@ -202,7 +212,6 @@ static void a_child_waits_for_a_resumed_host_whatever_its_name(void **state)
     static const char *const hosts[] = {"h1", "h2"};
     for (size_t resumed = 0; resumed < 2; resumed++) {
         struct fixture f;
-        struct parent_query query;
         open_rolling(&f, false);
         firings_add_job(&f, "child", HOURLY, slice_of("job\n"));
         expect_code(fixture_put_freeze(&f, member_id(hosts[resumed], ""), HOUR_MS), OUTCOME_DONE);
@@ -210,12 +219,9 @@ static void a_child_waits_for_a_resumed_host_whatever_its_name(void **state)
         expect_code(fixture_put_freeze(&f, "job", HOUR_MS), OUTCOME_DONE);
         expect_code(member_ask(&f, hosts[1 - resumed], FIRING_REASON_NONE), OUTCOME_FROZEN);
         expect_code(fixture_delete_freeze(&f, "job"), OUTCOME_DONE);
+        expect_code(ask_as_child(&f), OUTCOME_PARENT_FROZEN);
         expect_code(fixture_delete_freeze(&f, member_id(hosts[resumed], "")), OUTCOME_DONE);
-        struct command request = firings_acquire_command(&f, (struct firing_ask){0});
-        request.acquire.schedule_id = slice_of("child");
-        assert_true(lock_table_parents(f.table, &request.acquire, &query));
-        request.acquire.parents = (struct parent_facts){query.hash, T0_S, {T0_S}};
-        expect_code(fixture_apply(&f, &request), OUTCOME_PARENT_PENDING);
+        expect_code(ask_as_child(&f), OUTCOME_PARENT_PENDING);
         fixture_close(&f);
     }
 }
