@@ -86,6 +86,8 @@ static void rewind_to(struct contract_model *model, struct contract_schedule *sc
             struct contract_firing trigger = *firing;
             model_ledger_remove(schedule, firing);
             model_plan_trigger_now(model, schedule, &trigger);
+            trigger.joined_s = 0;
+            trigger.joined_trigger = 0;
             (void)model_ledger_add(schedule, &trigger);
         }
     }

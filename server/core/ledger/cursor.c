@@ -5,13 +5,15 @@
 #include "core/model/ledger.h"
 
 /* Moves a trigger to the current time, after the wall clock went back and left the trigger in the future. Without this,
- * an open trigger could not be missed, and a closed trigger would remain the last firing, until the clock caught up. */
+ * an open trigger could not be missed, and a closed trigger would remain the last firing, until the clock caught up.
+ * The trigger no longer shares a run (joined.h), because it may now be older than the firing that it joined. */
 static void redate_trigger(struct lock_table *table, size_t position, int64_t wall_ms)
 {
     struct schedule_draft *draft = &table->draft;
     struct firing_image record = draft->firings[position];
     record.planned_s = record.first_s = wall_ms / 1000;
     record.window_end_ms = firing_trigger_window_end_ms(&draft->image.timetable.definition, wall_ms);
+    record.joined_round = 0;
     ledger_remove(draft, position);
     (void)ledger_insert(draft, &record);
 }

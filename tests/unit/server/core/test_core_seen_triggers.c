@@ -191,6 +191,7 @@ static void a_withdrawn_success_leaves_the_presumed_success_of_another_run(void 
     assert_int_equal(trigger(&f, 0, NO_RERUN), COVER_NONE);
     f.wall_ahead_ms -= 2 * (int64_t)HOUR_MS;
     firings_tick_at(&f, 10 - 2 * HOUR_S);
+    assert_int_equal(firings_record(&f, 0).record.joined_round, 0);
     uint64_t token = grant_to_expire(&f, named("trigger-1"));
     firings_tick_at(&f, 0);
     (void)grant_to_expire(&f, (struct firing_ask){.at_s = 0});
