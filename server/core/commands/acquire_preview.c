@@ -4,6 +4,7 @@
 #include "core/commands/acquire.h"
 #include "core/commands/apply.h"
 #include "core/ledger/declare.h"
+#include "core/ledger/lost_periods.h"
 #include "core/model/feature_version.h"
 #include "core/store/downtime.h"
 #include "core/store/draft.h"
@@ -148,6 +149,7 @@ bool acquire_changes_nothing(struct lock_table *table, const struct apply_contex
     numbers->now_ms = context->now_ms;
     numbers->wall_ms = context->wall_ms;
     numbers->wall_is_agreed = context->wall_is_agreed && numbers->rules_version >= RULES_VERSION_FIRINGS;
+    lost_periods_end_by_now(numbers);
     bool is_refused = refuses_now(table, command, outcome);
     *numbers = before;
     return is_refused;
