@@ -160,11 +160,13 @@ static struct contract_constraints merge(const struct contract_model *model, con
         limit_parallel(model, &careful, own);
     }
     bool needs_agent = is_run_by_agents(model, careful.job);
+    bool is_alone = true;
     for (const struct contract_schedule *at = next_of_job(model, careful.job, ""); at != NULL;
          at = next_of_job(model, careful.job, at->id)) {
         const struct contract_constraints *stated = &at->rolling.constraints;
         if (at->rolling.is_member || model_live(at) > 0) {
             limit_parallel(model, &careful, stated);
+            is_alone = false;
         }
         if (at->rolling.is_member) {
             careful.pause_ms = stated->pause_ms > careful.pause_ms ? stated->pause_ms : careful.pause_ms;
@@ -174,7 +176,7 @@ static struct contract_constraints merge(const struct contract_model *model, con
             fill_gaps(&careful, stated);
         }
     }
-    if (careful.halts) { /* only members can tolerate failures */
+    if (careful.halts || is_alone) { /* beside others, only members can tolerate failures */
         limit_failures(model, &careful, own);
     }
     careful.halts = careful.halts || own->halts;
