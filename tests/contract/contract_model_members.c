@@ -176,7 +176,8 @@ static struct contract_constraints merge(const struct contract_model *model, con
             fill_gaps(&careful, stated);
         }
     }
-    if (careful.halts || is_alone) { /* beside others, only members can tolerate failures */
+    /* A former member's `max_failures` counts only if a member halts too, or if the job has no member and no grant. */
+    if (careful.halts || is_alone) {
         limit_failures(model, &careful, own);
     }
     careful.halts = careful.halts || own->halts;

@@ -271,7 +271,7 @@ static void reopen_if_reported(struct schedule_draft *draft, struct firing_image
     }
     reopen(record);
     for (struct firing_image *other = NULL; (other = joined_next(draft, key, other)) != NULL;) {
-        if (other->is_unreported && other->token == run->token) {
+        if (other->is_unreported) {
             reopen(other);
         }
     }

@@ -182,7 +182,7 @@ static void a_presumed_success_is_withdrawn_from_both_firings(void **state)
 }
 
 /* The clock is set back by two hours, which dates the trigger before its firing. That firing then runs on its own. */
-static void a_withdrawn_success_leaves_the_presumed_success_of_another_run(void **state)
+static void a_redated_trigger_no_longer_shares_a_run(void **state)
 {
     (void)state;
     struct fixture f;
@@ -271,7 +271,7 @@ int main(void)
         cmocka_unit_test(a_firing_that_was_missed_meanwhile_does_not_run_late),
         cmocka_unit_test(a_late_success_ends_the_unconfirmed_grant_of_the_other_firing),
         cmocka_unit_test(a_presumed_success_is_withdrawn_from_both_firings),
-        cmocka_unit_test(a_withdrawn_success_leaves_the_presumed_success_of_another_run),
+        cmocka_unit_test(a_redated_trigger_no_longer_shares_a_run),
         cmocka_unit_test(a_trigger_does_not_join_a_firing_that_was_granted_far_ahead),
         cmocka_unit_test(stopping_a_trigger_ends_only_the_firing_that_shares_its_run),
         cmocka_unit_test(a_trigger_for_some_hosts_continues_the_newest_round_or_else_its_own),

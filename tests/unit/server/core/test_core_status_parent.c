@@ -226,6 +226,25 @@ static void a_child_waits_for_a_resumed_host_whatever_its_name(void **state)
     }
 }
 
+static void a_child_waits_while_a_paused_host_holds_another_lock(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_rolling(&f, false);
+    firings_add_job(&f, "child", HOURLY, slice_of("job\n"));
+    firings_at(&f, -10);
+    struct command bare = firings_acquire_command(&f, (struct firing_ask){.holder = "h2", .is_bare = true});
+    bare.acquire.schedule_id = slice_of("job@h2");
+    expect_code(fixture_apply(&f, &bare), OUTCOME_DONE);
+    expect_code(fixture_put_freeze(&f, "job", HOUR_MS), OUTCOME_DONE);
+    tick_all_at(&f, 0);
+    expect_code(fixture_delete_freeze(&f, "job"), OUTCOME_DONE);
+    expect_code(ask_as_child(&f), OUTCOME_PARENT_FROZEN);
+    expect_code(fixture_put_freeze(&f, "job@h2", HOUR_MS), OUTCOME_DONE);
+    expect_code(ask_as_child(&f), OUTCOME_PARENT_PENDING);
+    fixture_close(&f);
+}
+
 /* ---- parents with more than STEP_SCHEDULES hosts ---- */
 
 /* These names sort before "h1". The string is valid until the next call. */
@@ -277,6 +296,7 @@ int main(void)
         cmocka_unit_test(the_pause_of_one_host_does_not_hold_a_running_parent),
         cmocka_unit_test(from_version_12_a_paused_host_does_not_hold_a_parent_that_has_another),
         cmocka_unit_test(a_child_waits_for_a_resumed_host_whatever_its_name),
+        cmocka_unit_test(a_child_waits_while_a_paused_host_holds_another_lock),
         cmocka_unit_test(the_searches_for_a_waiting_and_a_paused_host_are_bounded),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
