@@ -958,7 +958,14 @@ void model_acquire(struct contract_model *model, const struct contract_command *
         (void)model_declare(model, command, &answer->notes);
     }
     (void)model_record_statement(model, command);
+    const struct contract_answer undecided = *answer;
     const char *code = decide(model, command, is_outdated, &terms, answer);
+    if (code == NULL && command->has_declaration && model_inform(model, command, answer->notes.declaration)) {
+        /* A new description is stored together with the stage report, and the request is then judged again. */
+        model_turn_record(model, &terms.turn, false);
+        *answer = undecided;
+        code = decide(model, command, is_outdated, &terms, answer);
+    }
     model_turn_record(model, &terms.turn, code == NULL);
     model->counts.asked_elsewhere += terms.is_elsewhere;
     model->counts.stand_ins += stands_in && code == NULL;
@@ -976,9 +983,6 @@ void model_acquire(struct contract_model *model, const struct contract_command *
     }
     if (code == NULL) {
         struct contract_schedule *schedule = model_schedule(model, command->name);
-        if (command->has_declaration) {
-            (void)model_inform(model, command, answer->notes.declaration);
-        }
         record_grant(model, schedule, &command->facts, terms.occurrence, &answer->notes);
         model_trim(model, schedule, answer->grant.token);
         (void)model_tell_run(model, CONTRACT_EVENT_GRANTED, &answer->grant);
