@@ -109,7 +109,10 @@ static void grant_judge_halt(const struct verdict *verdict, const struct grant *
     const struct member *member = &history->jobs[job].members[host];
     int64_t at_ms = grant->run->granted_ms;
     bool is_failed = spans_contain(member->failed.surely, at_ms);
-    if ((!is_failed && !spans_contain(member->absent.surely, at_ms)) || grant_is_by_failed_host(history, grant)) {
+    /* A queued request can be granted while its host is cut off. The host starts only if it is back in time to confirm
+     * the grant. Excuse: absent-host-starts. */
+    bool is_absent = host != grant->host && spans_contain(member->absent.surely, at_ms);
+    if ((!is_failed && !is_absent) || grant_is_by_failed_host(history, grant)) {
         return;
     }
     int64_t since_ms = spans_find_begin(is_failed ? member->failed.surely : member->absent.surely, at_ms);

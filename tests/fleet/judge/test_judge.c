@@ -147,6 +147,14 @@ static void start_after_death(struct builder *builder, bool is_broken)
     add_run(builder, JOB, B, 60, 70, COMMAND_SUCCEEDED);
 }
 
+static void absent_host_gets_its_turn(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_event(builder, 50, ENTRY_CUT_OFF, A, true);
+    add_event(builder, 61, ENTRY_CUT_OFF, A, false);
+    add_run(builder, JOB, is_broken ? B : A, 60, 70, COMMAND_SUCCEEDED);
+}
+
 static void drain_lowers_percentage(struct builder *builder, bool is_broken)
 {
     make_rolling(builder->job);
@@ -1529,6 +1537,7 @@ static const struct test_case cases[] = {
     CASE(start_after_failure, "2.start-while-failed", "same-job"),
     CASE(start_after_clean_stop, "2.start-while-absent", "agent-stopped"),
     CASE(start_after_death, "2.start-while-absent", "agent-down"),
+    CASE(absent_host_gets_its_turn, "2.start-while-absent", "agent-down"),
     CASE(drain_lowers_percentage, "2.too-many-turns", "parallel"),
     CASE(absence_adds_to_failure, "2.start-while-absent", "agent-stopped"),
     CASE(resume_precedes_expiry, "2.start-while-failed", "same-job"),
