@@ -103,16 +103,22 @@ static int64_t spans_find_begin(struct spans spans, int64_t at_ms)
     return begin_ms;
 }
 
+/* Returns when a halt of `job` must not be in force. A queued request can be granted while its host is cut off and
+ * absent. Its command starts only if the host is back in time to confirm the grant. Excuse: absent-host-starts. */
+static int64_t grant_find_start(const struct history *history, const struct grant *grant, int job)
+{
+    const struct run *run = grant->run;
+    bool is_absent = spans_contain(history->jobs[job].members[grant->host].absent.surely, run->granted_ms);
+    return is_absent ? run->started_ms : run->granted_ms;
+}
+
 static void grant_judge_halt(const struct verdict *verdict, const struct grant *grant, int job, int host)
 {
     const struct history *history = verdict->history;
     const struct member *member = &history->jobs[job].members[host];
-    int64_t at_ms = grant->run->granted_ms;
+    int64_t at_ms = grant_find_start(history, grant, job);
     bool is_failed = spans_contain(member->failed.surely, at_ms);
-    /* A queued request can be granted while its host is cut off. The host starts only if it is back in time to confirm
-     * the grant. Excuse: absent-host-starts. */
-    bool is_absent = host != grant->host && spans_contain(member->absent.surely, at_ms);
-    if ((!is_failed && !is_absent) || grant_is_by_failed_host(history, grant)) {
+    if ((!is_failed && !spans_contain(member->absent.surely, at_ms)) || grant_is_by_failed_host(history, grant)) {
         return;
     }
     int64_t since_ms = spans_find_begin(is_failed ? member->failed.surely : member->absent.surely, at_ms);
@@ -143,7 +149,7 @@ void one_at_a_time_judge(const struct verdict *verdict)
         }
         grant_judge_slots(verdict, grant);
         for (int job = 0; job < journal->job_count; job++) {
-            bool is_shared = spans_contain(history->jobs[job].halted.surely, grant->run->granted_ms) &&
+            bool is_shared = spans_contain(history->jobs[job].halted.surely, grant_find_start(history, grant, job)) &&
                              grant_shares_halt(history, grant, job);
             for (int host = 0; is_shared && host < journal->machine_count; host++) {
                 grant_judge_halt(verdict, grant, job, host);

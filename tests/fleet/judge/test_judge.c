@@ -152,7 +152,7 @@ static void absent_host_gets_its_turn(struct builder *builder, bool is_broken)
     make_rolling(builder->job);
     add_event(builder, 50, ENTRY_CUT_OFF, A, true);
     add_event(builder, 61, ENTRY_CUT_OFF, A, false);
-    add_run(builder, JOB, is_broken ? B : A, 60, 70, COMMAND_SUCCEEDED);
+    add_run(builder, JOB, A, 60, 70, COMMAND_SUCCEEDED)->started_ms += is_broken ? 0 : 2 * MINUTE_MS;
 }
 
 static void drain_lowers_percentage(struct builder *builder, bool is_broken)
