@@ -213,6 +213,13 @@
 #define RULES_VERSION_FINAL_REPORTS      12u
 /* As with RULES_VERSION_ENDED_PAUSES, but for a participant: `drained` replaces the reason of a pause that is over. */
 #define RULES_VERSION_DRAINED_TURNS      12u
+/* The version of release 1.3.0. Each behaviour that the release adds has a name of its own below, with this value. */
+#define RULES_VERSION_RELEASE_1_3        13u
+/* A cron text may be a list of expressions. */
+#define RULES_VERSION_CRON_LISTS         13u
+/* When a job has more sides than the table stores, a new side doesn't replace the one that is due next
+ * (ledger/sides.c). */
+#define RULES_VERSION_KEPT_SIDES         13u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);
