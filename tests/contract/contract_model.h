@@ -27,7 +27,7 @@ enum {
     CONTRACT_SCHEDULES = 16, /* the most schedules that a model can hold */
     CONTRACT_SLOTS = 26,     /* the most live grants of one schedule in a test */
     CONTRACT_KEPT_RUNS = 16,
-    CONTRACT_RULES = 12, /* the newest feature version; a new model starts with it */
+    CONTRACT_RULES = 13, /* the newest feature version; a new model starts with it */
     CONTRACT_OCCURRENCES = 64,
     CONTRACT_GROUPS = 8,
     CONTRACT_FREEZES = 16,

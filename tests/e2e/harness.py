@@ -28,7 +28,7 @@ import openapi
 BATOND = None  # path of the program under test, set by use_build_of
 BATON = None  # path of the clients' program, likewise
 ROOT = tempfile.mkdtemp(prefix="baton-e2e-")
-RULES = 12  # what the program under test brings
+RULES = 13  # what the program under test brings
 TIMEOUTS = {}  # flag to value, for a Cluster that doesn't have that flag; set by worker.py
 NO_CLIENT_FILE = {"BATON_CLIENT_CONFIG": "/dev/null"}  # keeps tests away from the developer's own cluster
 USER_PROXY = {name: value for name, value in os.environ.items() if name.lower().endswith("_proxy")}  # for downloads

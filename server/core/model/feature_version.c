@@ -15,7 +15,7 @@ static const struct policy default_policy = {
 
 uint32_t rules_version_newest(void)
 {
-    return RULES_VERSION_RELEASE_1_2;
+    return RULES_VERSION_RELEASE_1_3;
 }
 
 static uint32_t version_needed_by_policy(const struct policy *policy)
