@@ -47,7 +47,8 @@ static void follow_zone(struct job_state *job_state, const struct moment *now)
     if (job_state->next_s * SECOND_MS + FIRING_ON_TIME_MS >= plan_ms(job_state, now)) {
         job_state->excused_ms = plan_ms(job_state, now);
     }
-    plan_after(job_state, job_state->after_s + (timetable_has_fixed_times(&job_state->job->timetable) ? shift_s : 0));
+    bool is_fixed = timetable_has_fixed_times(&job_state->job->timetable, job_state->next_s);
+    plan_after(job_state, job_state->after_s + (is_fixed ? shift_s : 0));
 }
 
 static int64_t on_time_ms(const struct config_job *job)

@@ -16,7 +16,7 @@ struct naming {
     struct zone zone;
     struct timetable timetable;
     struct baton_timetable declaration;
-    char rewritten_cron[TIMETABLE_MARKED_BYTES]; /* `declaration.cron` may point here */
+    char rewritten_cron[TIMETABLE_TEXT_BYTES]; /* `declaration.cron` may point here */
 };
 
 /* Parses the timetable, if there is one, and fills `firing`. Returns false after printing an error. */

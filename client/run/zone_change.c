@@ -90,8 +90,9 @@ bool run_find_shifted_run(struct run *run, char name[CLOCK_TEXT_BYTES])
     struct zone zone;
     int64_t planned_s;
     if (!run->grant.is_declared || !datetime_parse(run->firing.name, &planned_s) ||
-        !naming_load_timetable(&run->naming.declaration, &timetable, &zone) || !timetable_has_fixed_times(&timetable) ||
-        zone_is_utc(zone.name) || !timetable_fires_at(&timetable, planned_s)) {
+        !naming_load_timetable(&run->naming.declaration, &timetable, &zone) ||
+        !timetable_has_fixed_times(&timetable, planned_s) || zone_is_utc(zone.name) ||
+        !timetable_fires_at(&timetable, planned_s)) {
         return false;
     }
     json_t *ledger;

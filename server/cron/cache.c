@@ -9,7 +9,7 @@
 #include "base/hash_table.h"
 #include "base/list.h"
 #include "cron/definition.h"
-#include "shared/time/cron.h"
+#include "shared/time/timetable.h"
 #include "shared/time/zone.h"
 
 enum {
@@ -22,7 +22,7 @@ enum {
 struct cached_expression {
     size_t len; /* 0: unused */
     char text[LIMIT_CRON_BYTES + 1];
-    struct cron cron;
+    struct timetable timetable; /* without a zone; a list borrows `text` */
 };
 
 struct cached_zone {
@@ -82,7 +82,7 @@ struct cron_cache_counts cron_cache_count(const struct cron_cache *cache)
 
 /* ---- expressions ---- */
 
-const struct cron *cron_cache_expression(struct cron_cache *cache, struct slice text, char *why, size_t why_size)
+const struct timetable *cron_cache_expression(struct cron_cache *cache, struct slice text, char *why, size_t why_size)
 {
     if (text.len == 0 || text.len > LIMIT_CRON_BYTES || memchr(text.base, 0, text.len) != NULL) {
         (void)snprintf(why, why_size, "an expression is 1 to %u bytes of text", LIMIT_CRON_BYTES);
@@ -92,9 +92,10 @@ const struct cron *cron_cache_expression(struct cron_cache *cache, struct slice 
     if (cached->len != text.len || memcmp(cached->text, text.base, text.len) != 0) {
         memcpy(cached->text, text.base, text.len);
         cached->text[text.len] = 0;
-        cached->len = cron_parse(cached->text, &cached->cron, why, why_size) ? text.len : 0;
+        char no_zone[ZONE_NAME_BYTES];
+        cached->len = timetable_parse(cached->text, &cached->timetable, no_zone, why, why_size) ? text.len : 0;
     }
-    return cached->len != 0 ? &cached->cron : NULL;
+    return cached->len != 0 ? &cached->timetable : NULL;
 }
 
 /* ---- zones ---- */

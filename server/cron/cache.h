@@ -11,15 +11,15 @@
 #include "base/slice.h"
 
 struct cron_cache;
-struct cron; /* shared/time/cron.h */
-struct zone; /* shared/time/zone.h */
+struct timetable; /* shared/time/timetable.h */
+struct zone;      /* shared/time/zone.h */
 
 struct cron_cache *cron_cache_open(void);        /* never NULL */
 void cron_cache_close(struct cron_cache *cache); /* NULL is allowed */
 
-/* Returns the parsed expression, valid until the next call of this function. `text` must not have a zone prefix, and
- * must not be an "@every" without "from". On failure it returns NULL, and `why` says what is wrong. */
-const struct cron *cron_cache_expression(struct cron_cache *cache, struct slice text, char *why, size_t why_size);
+/* Returns the parsed expression or list, without a zone. The result and its copies are valid until the next call of
+ * this function. `text` must not have a zone prefix. On failure it returns NULL, and `why` says what is wrong. */
+const struct timetable *cron_cache_expression(struct cron_cache *cache, struct slice text, char *why, size_t why_size);
 
 /* Returns the zone, valid until the next call of this function or of cron_cache_refresh. On failure it returns NULL,
  * and `why` says what is wrong. */

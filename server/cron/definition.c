@@ -10,6 +10,7 @@
 #define EVERY_MAX_MS (366u * UINT64_C(86400000))
 
 _Static_assert(CRON_ZONE_BYTES + 1 == ZONE_NAME_BYTES, "the longest name of a zone");
+_Static_assert(LIMIT_CRON_BYTES + 1 == TIMETABLE_TEXT_BYTES, "the longest cron text");
 
 static bool refuse(struct cron_problem *problem, const char *field, const char *format, ...) PRINTF_LIKE(3, 4);
 
@@ -40,20 +41,21 @@ bool cron_definition_load(struct cron_cache *cache, const struct cron_definition
     if (timetable->every_s != 0) {
         return true;
     }
-    const struct cron *cron = cron_cache_expression(cache, definition->cron, problem->why, sizeof problem->why);
-    if (cron == NULL) {
+    const struct timetable *parsed = cron_cache_expression(cache, definition->cron, problem->why, sizeof problem->why);
+    if (parsed == NULL) {
         problem->field = "cron";
         problem->is_unknown_zone = false;
         return false;
     }
-    timetable->cron = *cron;
+    *timetable = *parsed;
     return load_zone(cache, definition->timezone, now_ms, &timetable->zone, problem);
 }
 
 /* ---- normalizing ---- */
 
-/* Copies `text` without leading and trailing blanks, and with one space for each other run of blanks. Returns false if
- * the result doesn't fit, or `text` has another byte that is not printable ASCII. */
+/* Copies `text` without leading and trailing blanks, and with one space for each other run of blanks. A semicolon gets
+ * one space after it and none before it. Returns false if the result doesn't fit, or `text` has another byte that is
+ * not printable ASCII. */
 static bool collapse_blanks(struct slice text, char *collapsed, size_t size)
 {
     size_t len = 0;
@@ -67,10 +69,10 @@ static bool collapse_blanks(struct slice text, char *collapsed, size_t size)
         if (c <= ' ' || c > '~' || len + needs_blank + 1 >= size) {
             return false;
         }
-        if (needs_blank) {
+        if (needs_blank && c != ';') {
             collapsed[len++] = ' ';
         }
-        needs_blank = false;
+        needs_blank = c == ';';
         collapsed[len++] = c;
     }
     collapsed[len] = 0;

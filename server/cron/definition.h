@@ -44,7 +44,8 @@ struct cron_problem {
 
 /* Validates a definition, and normalizes it so that these differences in spelling don't affect a comparison:
  * - A "CRON_TZ=" or "TZ=" prefix moves to `timezone`, and an "@every" without "from" moves to `every_ms`.
- * - Blanks are collapsed, and @manual, @at and @every get a canonical spelling.
+ * - Blanks are collapsed, the expressions of a list are separated by "; ", and @manual, @at and @every get a
+ *   canonical spelling.
  * - `timezone` is always present, and is "UTC" with `every_ms` or @manual.
  *
  * Returns false and fills `problem` for wrong syntax, an invalid period, an expression that never fires, an unknown

@@ -34,7 +34,7 @@ uint64_t zone_rules_digest(const struct zone *zone, int64_t from_s)
 
 int64_t zone_rules_local_s(const struct timetable *timetable, int64_t instant_s)
 {
-    if (!timetable_has_fixed_times(timetable) || strcmp(timetable->zone->name, "UTC") == 0) {
+    if (!timetable_has_fixed_times(timetable, instant_s) || strcmp(timetable->zone->name, "UTC") == 0) {
         return 0;
     }
     const struct zone_span *span = &timetable->zone->spans[zone_span_at(timetable->zone, instant_s)];
@@ -43,10 +43,19 @@ int64_t zone_rules_local_s(const struct timetable *timetable, int64_t instant_s)
         return local_s;
     }
     /* A firing exactly at a clock change may stand for a local time that the change skipped. To find that time,
-     * evaluate the expression in a zone without clock changes. */
+     * evaluate the expressions with fixed times in a zone without clock changes. */
     struct zone utc;
     char why[CRON_WHY_BYTES];
     CHECK(zone_make(&utc, "UTC", local_s, why, sizeof why));
-    return timetable_previous(&(struct timetable){.cron = timetable->cron, .zone = &utc}, local_s, &local_s) ? local_s
-                                                                                                             : 0;
+    struct timetable parts[TIMETABLE_PARTS];
+    size_t count = timetable_split(timetable, parts);
+    int64_t matched_s = 0;
+    for (size_t i = 0; i < count; i++) {
+        int64_t found_s;
+        parts[i].zone = &utc;
+        if (!parts[i].cron.follows_clock && timetable_previous(&parts[i], local_s, &found_s) && found_s > matched_s) {
+            matched_s = found_s;
+        }
+    }
+    return matched_s;
 }

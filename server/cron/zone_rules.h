@@ -13,8 +13,8 @@ struct zone;      /* shared/time/zone.h */
 uint64_t zone_rules_digest(const struct zone *zone, int64_t from_s);
 
 /* Returns the local time that the expression matched for the firing at `instant_s`, in seconds counted like Unix time.
- * Returns 0 if the zone's rules cannot move this timetable's firings, because it is in UTC, or fires at intervals
- * rather than at fixed times of day. */
+ * Returns 0 if the zone's rules cannot move that firing, because the timetable is in UTC, or the firing comes from an
+ * interval rather than from a fixed time of day. */
 int64_t zone_rules_local_s(const struct timetable *timetable, int64_t instant_s);
 
 #endif

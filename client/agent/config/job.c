@@ -170,7 +170,7 @@ static bool read_zone(struct loader *loader, const struct value *mapping, const 
  * baton's own rule, CRON_DST_MARKER is added to the expression, so that the service computes the same firings. */
 static bool mark_dst(struct loader *loader, struct config_job *job)
 {
-    char marked[TIMETABLE_MARKED_BYTES];
+    char marked[TIMETABLE_TEXT_BYTES];
     if (!timetable_mark_dst(&job->timetable, job->spec.cron, loader->now_s, INT64_MAX, marked)) {
         return true;
     }
@@ -256,14 +256,27 @@ static void warn_of_either_day(struct loader *loader, struct place place, const 
 static void warn_of_days(struct loader *loader, const struct value *cron, const struct value *either_day,
                          const struct config_job *job)
 {
-    const struct week_step_job step = {.expression = cron->text,
-                                       .sets_either_day = either_day != NULL,
-                                       .advice = job->is_crontab_line ? "write @every" : "replace cron with every:"};
+    struct week_step_job step = {.expression = cron->text,
+                                 .sets_either_day = either_day != NULL,
+                                 .advice = job->is_crontab_line ? "write @every" : "replace cron with every:"};
+    if (timetable_is_list(&job->timetable)) {
+        step.advice = "move that expression to a job of its own, with every:";
+    }
     char warning[WEEK_STEP_WARNING_BYTES];
     if (week_step_find_warning(&step, warning)) {
         loader_warn(loader, cron->place, "cron: %s", warning);
-    } else if (!job->is_crontab_line && job->timetable.cron.either_day && !job->spec.means_either_day) {
-        warn_of_either_day(loader, cron->place, &job->timetable.cron);
+        return;
+    }
+    if (job->is_crontab_line || job->spec.means_either_day) {
+        return;
+    }
+    struct timetable parts[TIMETABLE_PARTS];
+    size_t count = timetable_split(&job->timetable, parts);
+    for (size_t i = 0; i < count; i++) {
+        if (parts[i].cron.either_day) {
+            warn_of_either_day(loader, cron->place, &parts[i].cron);
+            return;
+        }
     }
 }
 

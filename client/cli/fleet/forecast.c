@@ -26,6 +26,7 @@ struct job {
     const char *id;
     const char *group;
     struct timetable timetable;
+    json_t *cron; /* keeps the text that `timetable` borrows; may be NULL */
     /* The duration of one run or round. It is at least 1, so that firings at the same instant overlap. */
     int64_t duration_s;
     struct pause *pauses; /* the pause in force (empty if none), then the planned ones by start time */
@@ -162,6 +163,7 @@ static struct job *job_new(const json_t *status, const struct timetable *timetab
     job->id = result_string(job->row, "id");
     job->group = result_string(job->row, "group");
     job->timetable = *timetable;
+    job->cron = json_incref(json_object_get(status, "cron"));
     job->duration_s = duration_ms > 0 ? (duration_ms + 999) / 1000 : 1;
     job_read_pauses(job, status);
     return job;
@@ -269,6 +271,7 @@ static void jobs_free(struct job *job)
     for (struct job *next; job != NULL; job = next) {
         next = job->next;
         json_decref(job->row);
+        json_decref(job->cron);
         free(job->pauses);
         free(job);
     }

@@ -100,15 +100,26 @@ bool cron_zone_name(char name[ZONE_NAME_BYTES], const char **source, char *why, 
     return zone_host_name(!has_daemon, name, why, why_size);
 }
 
+static bool has_unmarked_wildcard(const struct timetable *timetable)
+{
+    struct timetable parts[TIMETABLE_PARTS];
+    size_t count = timetable_split(timetable, parts);
+    for (size_t i = 0; i < count; i++) {
+        if (parts[i].cron.is_wildcard && !parts[i].cron.follows_clock) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The marker "DST=cron" makes a cron expression handle daylight saving time as the cron daemon does. It is added only
  * to expressions whose minute or hour field begins with a wildcard, because for the others BusyBox's cron behaves
  * differently from Debian's and cronie. It is added only near a clock change, as in earlier releases: hosts that
  * declare different texts for the same job are in conflict. */
-bool cron_zone_mark_dst(struct timetable *timetable, const char *text, int64_t now_s,
-                        char marked[TIMETABLE_MARKED_BYTES])
+bool cron_zone_mark_dst(struct timetable *timetable, const char *text, int64_t now_s, char marked[TIMETABLE_TEXT_BYTES])
 {
     int64_t next_s;
-    return timetable->every_s == 0 && timetable->cron.is_wildcard && !timetable->cron.follows_clock &&
+    return timetable->every_s == 0 && has_unmarked_wildcard(timetable) &&
            timetable_next(timetable, now_s + TIMETABLE_EARLY_MS / 1000, &next_s) && cron_zone_has_daemon() &&
            timetable_mark_dst(timetable, text, now_s, next_s, marked);
 }

@@ -17,11 +17,12 @@ bool cron_zone_name(char name[ZONE_NAME_BYTES], const char **source, char *why, 
 
 /* Makes `timetable`, which was parsed from `text`, follow cron's rule for daylight saving time, if all of this holds:
  * - A cron daemon is an ancestor of this process.
- * - The minute or hour field begins with a wildcard, and the expression doesn't follow cron's rule already.
+ * - The minute or hour field begins with a wildcard, and the expression doesn't follow cron's rule already. In a
+ *   list, one such expression is enough.
  * - A clock change affects the current or the next firing.
  * The function then returns true, and writes the expression with "DST=cron" to `marked`, for declaring to the service.
  * Otherwise it returns false and changes nothing. */
 bool cron_zone_mark_dst(struct timetable *timetable, const char *text, int64_t now_s,
-                        char marked[TIMETABLE_MARKED_BYTES]);
+                        char marked[TIMETABLE_TEXT_BYTES]);
 
 #endif

@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "cron/definition.h"
+#include "cron/zone_rules.h"
 #include "shared/time/timetable.h"
 
 #define NOW_S INT64_C(1767225600) /* 2026-01-01 */
@@ -41,6 +42,8 @@ static void equal_definitions_get_one_form(void **state)
         {"TZ=Asia/Tokyo @EVERY 336h  From 2027-01-03T1:00:00", NULL, 0, "@every 2w from 2027-01-03 01:00", "Asia/Tokyo",
          0},
         {"@every 1h30min from 1970-01-01 00:00:07", NULL, 0, "@every 90m from 1970-01-01 00:00:07", "UTC", 0},
+        {"TZ=Asia/Tokyo DST=cron 0 3 * * *;@daily ;\n0 4 * * *", NULL, 0, "DST=cron 0 3 * * *; @daily; 0 4 * * *",
+         "Asia/Tokyo", 0},
         {NULL, NULL, 5000, NULL, "UTC", 5000},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
@@ -168,6 +171,19 @@ static void an_update_of_tzdata_is_picked_up(void **state)
     assert_int_equal(rmdir(directory), 0);
 }
 
+static void a_firing_of_a_list_has_a_local_time_unless_it_follows_the_clock(void **state)
+{
+    enum { FORWARD_S = 1774746000, HOUR_S = 3600 }; /* Berlin's clocks go from 02:00 to 03:00 */
+    const struct cron_definition given = {slice_of("45 * * * *; 0,45 5 * * *; 30 2 * * *"), 0,
+                                          slice_of("Europe/Berlin")};
+    struct timetable timetable;
+    struct cron_problem problem;
+    assert_true(cron_definition_load(*state, &given, NOW_S * 1000, &timetable, &problem));
+    assert_int_equal(zone_rules_local_s(&timetable, FORWARD_S), FORWARD_S + HOUR_S + 30 * 60); /* 02:30 is made up */
+    assert_int_equal(zone_rules_local_s(&timetable, FORWARD_S + 2 * HOUR_S), FORWARD_S + 4 * HOUR_S);
+    assert_int_equal(zone_rules_local_s(&timetable, FORWARD_S + 2 * HOUR_S + 45 * 60), 0);
+}
+
 static void the_cache_is_bounded(void **state)
 {
     struct cron_cache *cache = *state;
@@ -178,7 +194,7 @@ static void the_cache_is_bounded(void **state)
         (void)snprintf(text, sizeof text, "no zone %u", i);
         assert_true(offset_of(cache, text, NOW_S) == INT64_MIN);
         (void)snprintf(text, sizeof text, "%u %u * * *", i % 60, i / 60);
-        const struct cron *cron = cron_cache_expression(cache, slice_of(text), why, sizeof why);
+        const struct cron *cron = &cron_cache_expression(cache, slice_of(text), why, sizeof why)->cron;
         assert_true(cron->minutes == UINT64_C(1) << i % 60 && cron->hours == 1u << i / 60);
     }
     assert_int_equal(offset_of(cache, "Asia/Tokyo", NOW_S), 9 * 3600);
@@ -204,6 +220,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(at_fires_once_also_when_the_clocks_change, open_cache, close_cache),
         cmocka_unit_test_setup_teardown(a_refusal_names_the_field_and_the_cause, open_cache, close_cache),
         cmocka_unit_test_setup_teardown(an_update_of_tzdata_is_picked_up, open_cache, close_cache),
+        cmocka_unit_test_setup_teardown(a_firing_of_a_list_has_a_local_time_unless_it_follows_the_clock, open_cache,
+                                        close_cache),
         cmocka_unit_test_setup_teardown(the_cache_is_bounded, open_cache, close_cache),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

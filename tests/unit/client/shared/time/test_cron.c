@@ -282,7 +282,7 @@ static void test_the_marker_is_added_only_where_it_changes_a_firing(void **state
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         char why[256];
         char name[ZONE_NAME_BYTES];
-        char marked[TIMETABLE_MARKED_BYTES];
+        char marked[TIMETABLE_TEXT_BYTES];
         struct zone zone;
         struct timetable timetable = {.zone = &zone};
         struct timetable parsed = {0};
