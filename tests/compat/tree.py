@@ -32,10 +32,7 @@ PROGRAMS = {
     "tests/themisdb/node.cpp": "tests/themisdb/themisdb_node",
 }
 # A file of the release, a text in it, and its replacement. Without these edits, whole suites would fail before they test anything.
-EDITS: tuple[tuple[str, str, str], ...] = (
-    # This job starts an endless daemon, which would outlive the tests.
-    ("tests/e2e/test_client_run.py", '"--wait", "60s"])\n        equal(second', '"--wait", "60s", "--children", "stop"])\n        equal(second'),
-)
+EDITS: tuple[tuple[str, str, str], ...] = ()
 
 
 def last_release() -> tuple[str, str]:
