@@ -4,7 +4,7 @@
  *    4  u16 format, 1
  *    6  u16 zero
  *    8  u32 length of the message
- *   12  u32 feature version that its commands need
+ *   12  u32 feature version that a build must support to apply the entry
  *
  * The format and the feature version come first, so that an older build can report which version it would need. The
  * bytes have passed a checksum before they are decoded. A malformed entry therefore means a bug or a foreign file, and
@@ -14,6 +14,7 @@
 #include <string.h>
 
 #include "base/limits.h"
+#include "base/min_max.h"
 #include "codec/entry.pb-c.h"
 #include "codec/layouts.h"
 #include "core/model/feature_version.h"
@@ -24,12 +25,6 @@
 #define ENTRY_ALIGNMENT    8u
 
 /* ---- encoding ---- */
-
-static uint32_t entry_rules_version(const struct entry *entry)
-{
-    return entry->wall_is_agreed && entry->rules_version < RULES_VERSION_FIRINGS ? RULES_VERSION_FIRINGS
-                                                                                 : entry->rules_version;
-}
 
 static void entry_append_header(const struct entry *entry, struct buffer *bytes)
 {
@@ -85,7 +80,6 @@ void entry_encode_with(const struct entry *entry, const struct entry_commands *c
     size_t start = bytes->len;
     memset(buffer_extend(bytes, ENTRY_PREFIX_BYTES), 0, ENTRY_PREFIX_BYTES);
     entry_append_header(entry, bytes);
-    CHECK(commands->rules_version <= entry->rules_version);
     buffer_append_slice(bytes, buffer_slice(&commands->bytes));
     size_t body = bytes->len - start - ENTRY_PREFIX_BYTES;
     CHECK(body <= LIMIT_ENTRY_BYTES - ENTRY_PREFIX_BYTES);
@@ -96,7 +90,7 @@ void entry_encode_with(const struct entry *entry, const struct entry_commands *c
     memcpy(prefix, ENTRY_MAGIC, 4);
     bytes_put_u16(prefix + 4, ENTRY_FORMAT);
     bytes_put_u32(prefix + 8, (uint32_t)body);
-    bytes_put_u32(prefix + 12, entry_rules_version(entry));
+    bytes_put_u32(prefix + 12, MAX(entry->rules_version, commands->rules_version));
 }
 
 void entry_encode(const struct entry *entry, struct buffer *bytes)
@@ -150,7 +144,7 @@ static enum error entry_open(struct slice bytes, uint32_t *rules_version, struct
 }
 
 static enum error entry_take_command(const Wire__Command *wire, size_t number, struct arena *arena,
-                                     const struct entry *entry, struct command *command, struct error_text *text)
+                                     struct command *command, struct error_text *text)
 {
     enum error error = command_from_wire(wire, arena, command);
     if (error == ERROR_VERSION) {
@@ -161,12 +155,6 @@ static enum error entry_take_command(const Wire__Command *wire, size_t number, s
     }
     if (error != ERROR_NONE) {
         return error_set(text, error, "command %zu of a log entry is invalid", number);
-    }
-    uint32_t needed = rules_version_needed(command);
-    if (needed > entry->rules_version) {
-        return error_set(text, ERROR_INVALID,
-                         "command %zu of a log entry needs feature version %u, but the entry declares %u", number,
-                         (unsigned)needed, (unsigned)entry->rules_version);
     }
     return ERROR_NONE;
 }
@@ -179,7 +167,7 @@ static enum error entry_take_commands(const Wire__Entry *wire, struct arena *are
         return error_set(text, ERROR_INVALID, "a log entry exceeds its memory limit");
     }
     for (size_t i = 0; i < wire->n_commands; i++) {
-        enum error error = entry_take_command(wire->commands[i], i, arena, entry, &commands[i], text);
+        enum error error = entry_take_command(wire->commands[i], i, arena, &commands[i], text);
         if (error != ERROR_NONE) {
             return error;
         }
@@ -221,10 +209,5 @@ enum error entry_decode(struct slice bytes, struct arena *arena, struct entry *e
     entry->wall_ms = wire->header->wall_ms;
     entry->no_growth = wire->header->no_growth != 0;
     entry->wall_is_agreed = wire->header->wall_is_agreed != 0;
-    if (entry_rules_version(entry) != entry->rules_version) {
-        return error_set(text, ERROR_INVALID,
-                         "a log entry has an agreed wall clock, which feature version %u doesn't have",
-                         (unsigned)entry->rules_version);
-    }
     return entry_take_commands(wire, arena, entry, text);
 }

@@ -27,10 +27,10 @@ struct entry {
     uint64_t now_ms; /* cluster time: the leader's monotonic count of milliseconds */
     int64_t wall_ms;
     bool no_growth;
-    /* Whether a majority of the voters agrees on `wall_ms` (see `struct apply_context`). This flag needs feature
-     * version 4, so an entry that has it is encoded with a `rules_version` of at least 4. */
-    bool wall_is_agreed;
-    uint32_t rules_version; /* at least the highest feature version that any command needs */
+    bool wall_is_agreed; /* a majority of the voters agrees on `wall_ms` (see `struct apply_context`) */
+    /* A build that lacks this feature version refuses the entry. It can be lower than what the commands need: release
+     * 1.2.0 wrote version 6 for a trigger with `has_seen`. */
+    uint32_t rules_version;
     const struct command *commands;
     size_t n_commands;
 };
@@ -48,8 +48,8 @@ bool entry_commands_add(struct entry_commands *commands, const struct command *c
 /* An upper bound for the size of an entry without commands. */
 size_t entry_overhead(void);
 
-/* Appends the entry to `bytes`, padded to a multiple of 8 as libraft requires. CHECKs that each command is valid, fits,
- * and needs no higher feature version than entry->rules_version. */
+/* Appends the entry to `bytes`, padded to a multiple of 8 as libraft requires. CHECKs that each command is valid and fits.
+ * The encoded feature version is entry->rules_version, or what a command needs if that is higher. */
 void entry_encode(const struct entry *entry, struct buffer *bytes);
 /* Like entry_encode, but takes the already encoded `commands` instead of entry->commands. */
 void entry_encode_with(const struct entry *entry, const struct entry_commands *commands, struct buffer *bytes);

@@ -1,6 +1,6 @@
 /* Fills a table from the images in a snapshot, and validates them. An image is *sound* if apply could have produced it.
  * lock_table_check tests the schedules of a live table with the same predicate, so the loader accepts all that apply
- * produces, and should accept nothing else.
+ * produces. The loader does not check that a field already existed under the table's feature version.
  *
  * One rule is not checked in general, because it would take an index that nothing else needs: that no fencing token
  * appears in two schedules. Such a duplicate is detected only if both grants take slots of the same group. */
@@ -40,17 +40,10 @@ static bool has_firings(const struct table_image *numbers)
     return numbers->rules_version >= RULES_VERSION_FIRINGS;
 }
 
-/* Checks only the form of the group's name. groups_are_there checks that the group exists. */
-static bool group_is_sound(struct slice group, const struct table_image *numbers)
+static bool endless_is_sound(const struct grant_image *grant)
 {
-    return !slice_is_present(group) ||
-           (numbers->rules_version >= RULES_VERSION_GROUPS && is_within(group, LIMIT_NAME_BYTES));
-}
-
-static bool endless_is_sound(const struct grant_image *grant, const struct table_image *numbers)
-{
-    return numbers->rules_version >= RULES_VERSION_ENDLESS && !grant->is_revoking && grant->ttl_ms == 0 &&
-           grant->granted_ttl_ms == 0 && grant->estimate_ms == 0 && grant->margin_ms <= grant->max_ttl_ms;
+    return !grant->is_revoking && grant->ttl_ms == 0 && grant->granted_ttl_ms == 0 && grant->estimate_ms == 0 &&
+           grant->margin_ms <= grant->max_ttl_ms;
 }
 
 /* Checks that the grant's TTLs, estimate and margin, which limit its renewals, agree with each other and with its
@@ -67,13 +60,12 @@ static bool terms_are_sound(const struct grant_image *grant, bool is_provisional
            grant->deadline_ms >= grant->granted_ms + ttl_ms;
 }
 
-static bool phase_is_sound(const struct schedule_image *image, const struct grant_image *grant,
-                           const struct table_image *numbers)
+static bool phase_is_sound(const struct schedule_image *image, const struct grant_image *grant)
 {
     if (grant->phase == PHASE_NONE) {
         return !grant->has_reboot && grant->phase_wall_ms == 0;
     }
-    if (numbers->rules_version < RULES_VERSION_ROUNDS || !table_wall_is_sound(grant->phase_wall_ms)) {
+    if (!table_wall_is_sound(grant->phase_wall_ms)) {
         return false;
     }
     bool has_job = slice_is_present(image->rolling.constraints.job);
@@ -83,14 +75,14 @@ static bool phase_is_sound(const struct schedule_image *image, const struct gran
     return grant->has_reboot ? grant->phase <= PHASE_REBOOTING && has_job : grant->phase == PHASE_VERIFYING;
 }
 
-static bool reboot_is_sound(const struct grant_image *grant, const struct table_image *numbers)
+static bool reboot_is_sound(const struct grant_image *grant)
 {
     const struct reboot_image *reboot = &grant->reboot;
     if (reboot->sequence == 0 && reboot->obstacle.kind == REBOOT_AWAITS_NOTHING) {
         return reboot->next_token == 0 && !slice_is_present(reboot->obstacle.name);
     }
-    return numbers->rules_version >= RULES_VERSION_REBOOT_WAIT && grant->phase != PHASE_NONE &&
-           reboot->obstacle.kind < REBOOT_OBSTACLE_KINDS && reboot->obstacle.name.len <= LIMIT_NAME_BYTES;
+    return grant->phase != PHASE_NONE && reboot->obstacle.kind < REBOOT_OBSTACLE_KINDS &&
+           reboot->obstacle.name.len <= LIMIT_NAME_BYTES;
 }
 
 static bool grant_is_sound(const struct schedule_image *image, const struct grant_image *grant,
@@ -101,71 +93,53 @@ static bool grant_is_sound(const struct schedule_image *image, const struct gran
         run->granted_ms != grant->granted_ms) {
         return false;
     }
-    if (grant->added_estimate_ms > (numbers->rules_version >= RULES_VERSION_LENGTHENED_TTLS ? grant->estimate_ms : 0)) {
+    if (grant->added_estimate_ms > grant->estimate_ms) {
         return false;
     }
     bool has_end = grant->deadline_ms != SCHEDULE_NEVER_MS;
     return grant->max_ttl_ms <= LIMIT_TTL_MS &&
            (has_end ? terms_are_sound(grant, run->is_unconfirmed, numbers)
-                    : !run->is_unconfirmed && endless_is_sound(grant, numbers)) &&
-           grant->metadata.len <= LIMIT_METADATA_BYTES && group_is_sound(grant->group, numbers) &&
-           phase_is_sound(image, grant, numbers) && reboot_is_sound(grant, numbers);
+                    : !run->is_unconfirmed && endless_is_sound(grant)) &&
+           grant->metadata.len <= LIMIT_METADATA_BYTES && is_absent_or_within(grant->group, LIMIT_NAME_BYTES) &&
+           phase_is_sound(image, grant) && reboot_is_sound(grant);
 }
 
 /* Checks the late outcome. A revoked run that still had its slot may have any outcome that a holder can report. The
- * same holds for a run whose lock was already gone, except that before feature version 4 only a success was recorded
- * for it. */
-static bool late_outcome_is_sound(const struct run_image *run, bool has_grant, const struct table_image *numbers)
+ * same holds for a run whose lock was already gone. */
+static bool late_outcome_is_sound(const struct run_image *run, bool has_grant)
 {
     int late = run->late_outcome;
-    bool is_reportable =
-        (late >= RUN_SUCCEEDED && late <= RUN_ABANDONED) || (late == RUN_ENDED && has_firings(numbers));
+    bool is_reportable = (late >= RUN_SUCCEEDED && late <= RUN_ABANDONED) || late == RUN_ENDED;
     if (run->is_released) {
         return run->outcome == RUN_REVOKED && !has_grant && is_reportable;
     }
     bool was_lost = run->outcome == RUN_EXPIRED || run->outcome == RUN_REVOKED || run_expired_as_planned(run) ||
                     (run->outcome == RUN_ABANDONED && run->is_unconfirmed);
-    return late == RUN_OUTCOME_NONE ||
-           (was_lost && !has_grant && is_reportable && (late == RUN_SUCCEEDED || has_firings(numbers)));
+    return late == RUN_OUTCOME_NONE || (was_lost && !has_grant && is_reportable);
 }
 
-static bool planned_expiry_is_sound(const struct run_image *run, const struct table_image *numbers)
+static bool planned_expiry_is_sound(const struct run_image *run)
 {
     bool is_unreleased = run->outcome == RUN_RUNNING || run->outcome == RUN_ENDED || run->outcome == RUN_REVOKED;
-    return !run->lets_expire ||
-           (numbers->rules_version >= RULES_VERSION_PLANNED_EXPIRY && is_unreleased && !run->is_unconfirmed);
+    return !run->lets_expire || (is_unreleased && !run->is_unconfirmed);
 }
 
-static bool script_is_sound(const struct run_image *run, const struct table_image *numbers)
+static bool script_is_sound(const struct run_image *run)
 {
     if (!run->is_scripted) {
         return run->outlived_ms == 0;
     }
     bool has_reported_late = run_has_lost_lock(run) && run->late_outcome != RUN_OUTCOME_NONE;
-    return numbers->rules_version >= RULES_VERSION_OUTLIVED_LOCKS && (run->outlived_ms == 0 || has_reported_late);
+    return run->outlived_ms == 0 || has_reported_late;
 }
 
-/* Checks the run's report, and the flags that feature version 4 and later have added to a run. */
-static bool report_is_sound(const struct run_image *run, const struct table_image *numbers)
+static bool report_is_sound(const struct run_image *run)
 {
-    if (run->may_overlap && numbers->rules_version < RULES_VERSION_OVERLAP) {
-        return false;
-    }
-    if (run->takes_triggers && numbers->rules_version < RULES_VERSION_SCRIPT_ADVICE) {
-        return false;
-    }
-    if (!has_firings(numbers)) {
-        return !run->is_unconfirmed && !run->is_named && run_report_is_empty(&run->report) &&
-               run->report.exit_code == 0 && run->outcome != RUN_ENDED;
-    }
     bool may_be_unconfirmed =
         run->outcome == RUN_RUNNING || run->outcome == RUN_ABANDONED || run->outcome == RUN_REVOKED;
     bool is_unverified = run->report.failure == FIRING_REASON_UNVERIFIED;
     bool has_failed =
         run->outcome == RUN_FAILED || run->late_outcome == RUN_FAILED || (run->outcome == RUN_EXPIRED && is_unverified);
-    if (is_unverified && numbers->rules_version < RULES_VERSION_ROUNDS) {
-        return false;
-    }
     return (!run->is_unconfirmed || may_be_unconfirmed) && (!run->is_named || slice_is_present(run->occurrence)) &&
            (run->outcome != RUN_RUNNING || run_report_is_empty(&run->report)) &&
            run_report_field_out_of_range(&run->report, has_failed) == NULL;
@@ -190,9 +164,8 @@ static bool run_end_is_sound(const struct schedule_image *image, const struct ru
                              const struct table_image *numbers)
 {
     bool has_grant = schedule_image_has_grant(image, run->token);
-    if (!late_outcome_is_sound(run, has_grant, numbers) || !report_is_sound(run, numbers) ||
-        !planned_expiry_is_sound(run, numbers) || !script_is_sound(run, numbers) || !revocation_is_sound(run) ||
-        !success_is_remembered(image, run)) {
+    if (!late_outcome_is_sound(run, has_grant) || !report_is_sound(run) || !planned_expiry_is_sound(run) ||
+        !script_is_sound(run) || !revocation_is_sound(run) || !success_is_remembered(image, run)) {
         return false;
     }
     if (run->outcome == RUN_RUNNING) {
@@ -245,8 +218,7 @@ static bool occurrence_is_sound(const struct schedule_image *image, const struct
                                 const struct table_image *numbers)
 {
     if (!is_within(occurrence->name, LIMIT_OCCURRENCE_BYTES) || occurrence->order >= image->next_order ||
-        occurrence->run_token >= numbers->next_token || occurrence->attempts >= numbers->next_token ||
-        (occurrence->is_stopped && numbers->rules_version < RULES_VERSION_ROLLING)) {
+        occurrence->run_token >= numbers->next_token || occurrence->attempts >= numbers->next_token) {
         return false;
     }
     /* An occurrence that is not marked as an instant may have been stored by an older feature version, which did not
@@ -287,9 +259,7 @@ static bool occurrences_are_sound(const struct schedule_image *image, const stru
     return true;
 }
 
-/* If a live grant has an occurrence, the schedule must have a record of that occurrence that names the grant's run. The
- * record can be marked as succeeded only from feature version 4 on, where an earlier run can report its success
- * late. */
+/* If a live grant has an occurrence, the schedule must have a record of that occurrence that names the grant's run. */
 static bool live_occurrence_is_sound(const struct schedule_image *image, const struct grant_image *grant,
                                      uint32_t rules_version)
 {
@@ -301,8 +271,7 @@ static bool live_occurrence_is_sound(const struct schedule_image *image, const s
     for (size_t i = 0; i < image->n_occurrences; i++) {
         if (image->occurrences[i].run_token == grant->token) {
             struct occurrence_key key = occurrence_key_of_image(&image->occurrences[i], rules_version);
-            return occurrence_key_equal(&key, &wanted) &&
-                   (!image->occurrences[i].succeeded || rules_version >= RULES_VERSION_FIRINGS);
+            return occurrence_key_equal(&key, &wanted);
         }
     }
     return false;
@@ -344,8 +313,7 @@ static bool policy_is_sound(const struct schedule_image *image, const struct tab
         return true;
     }
     return policy_field_out_of_range(policy) == NULL && image->policy.created_ms <= numbers->now_ms &&
-           group_is_sound(policy->group, numbers) &&
-           (policy->expected_every_ms == 0 || numbers->rules_version >= RULES_VERSION_GROUPS);
+           is_absent_or_within(policy->group, LIMIT_NAME_BYTES);
 }
 
 static bool success_is_sound(const struct schedule_image *image, const struct table_image *numbers)
@@ -357,16 +325,14 @@ static bool success_is_sound(const struct schedule_image *image, const struct ta
 }
 
 /* Checks a schedule without runs. A schedule always keeps its last runs, so this one was never locked, and can have no
- * grant or halt. It needs another reason to exist: a policy, timetable, ledger, notifier or constraints. From feature
- * version 5 on it may have occurrences, because stopping a job marks them, and a last success, because the success of a
- * schedule JOB@HOST is also recorded in the schedule with the job's policy. */
-static bool is_untouched(const struct schedule_image *image, const struct table_image *numbers)
+ * grant or halt. It needs another reason to exist: a policy, timetable, ledger, notifier or constraints. It may have
+ * occurrences, because stopping a job marks them, and a last success, because the success of a schedule JOB@HOST is
+ * also recorded in the schedule with the job's policy. */
+static bool is_untouched(const struct schedule_image *image)
 {
-    bool has_memory = image->n_occurrences > 0 || image->has_success || image->has_floor || image->next_order != 1;
     return (image->has_policy || image->has_timetable || image->n_firings > 0 || image->is_notifier ||
             !constraints_are_empty(&image->rolling.constraints)) &&
-           image->n_grants == 0 && image->rolling.halt.token == 0 &&
-           (!has_memory || numbers->rules_version >= RULES_VERSION_ROLLING);
+           image->n_grants == 0 && image->rolling.halt.token == 0;
 }
 
 /* Checks `forget_ms`, the time at which an idle schedule is deleted. It is 0 while the schedule has a lock, a policy, a
@@ -396,20 +362,19 @@ static bool floor_is_sound(const struct schedule_image *image)
            image->floor_ns < 1000000000u;
 }
 
-static bool notifier_is_sound(const struct schedule_image *image, const struct table_image *numbers)
+static bool notifier_is_sound(const struct schedule_image *image)
 {
-    return image->is_notifier
-               ? numbers->rules_version >= RULES_VERSION_FLEET && image->notifier_state.len <= LIMIT_NOTIFIER_BYTES
-               : !slice_is_present(image->notifier_state);
+    return image->is_notifier ? image->notifier_state.len <= LIMIT_NOTIFIER_BYTES
+                              : !slice_is_present(image->notifier_state);
 }
 
 bool schedule_image_is_sound(const struct schedule_image *image, const struct table_image *numbers)
 {
-    return is_within(image->id, LIMIT_NAME_BYTES) && (image->n_runs > 0 || is_untouched(image, numbers)) &&
+    return is_within(image->id, LIMIT_NAME_BYTES) && (image->n_runs > 0 || is_untouched(image)) &&
            runs_are_sound(image, numbers) && occurrences_are_sound(image, numbers) &&
            grants_are_sound(image, numbers) && policy_is_sound(image, numbers) && success_is_sound(image, numbers) &&
            forgetting_is_sound(image, numbers) && floor_is_sound(image) && firings_are_sound(image, numbers) &&
-           notifier_is_sound(image, numbers) && rolling_is_sound(image, numbers);
+           notifier_is_sound(image) && rolling_is_sound(image, numbers);
 }
 
 enum error lock_table_load_table(struct lock_table *table, const struct table_image *image)
@@ -434,8 +399,7 @@ enum error lock_table_load_table(struct lock_table *table, const struct table_im
  * always fit by themselves (store/group.c, store/freezes.c). */
 enum error lock_table_load_group(struct lock_table *table, const struct group_image *image)
 {
-    if (table->numbers.rules_version < (image->is_implicit ? RULES_VERSION_ROLLING : RULES_VERSION_GROUPS) ||
-        !group_image_is_sound(image) || table->groups.by_name.count >= LIMIT_GROUPS ||
+    if (!group_image_is_sound(image) || table->groups.by_name.count >= LIMIT_GROUPS ||
         groups_find(table, image->name) != NULL) {
         return ERROR_CORRUPT;
     }
@@ -445,8 +409,8 @@ enum error lock_table_load_group(struct lock_table *table, const struct group_im
 
 enum error lock_table_load_freeze(struct lock_table *table, const struct freeze_image *image)
 {
-    if (table->numbers.rules_version < RULES_VERSION_GROUPS || !freeze_image_is_sound(image, &table->numbers) ||
-        table->freezes.by_scope.count >= LIMIT_FREEZES || freezes_find(table, image->scope) != NULL) {
+    if (!freeze_image_is_sound(image, &table->numbers) || table->freezes.by_scope.count >= LIMIT_FREEZES ||
+        freezes_find(table, image->scope) != NULL) {
         return ERROR_CORRUPT;
     }
     freezes_put(table, image);

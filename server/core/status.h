@@ -342,7 +342,6 @@ struct job_status {
     bool is_participant;       /* the id is JOB@HOST */
     bool is_caused_by_plain;   /* the job is rolling, but its state comes from a host that uses plain JOB */
     bool has_agent;            /* an agent would run a trigger */
-    bool lacks_seen_triggers;  /* the cluster's feature version is too old for `trigger --seen` */
     uint64_t seen_token;       /* for a trigger of the whole job; set only if the job is failing or halted */
     enum run_naming naming;
     /* In the state `no_host`, the host to name as the reason: one that is down and not drained, or else one that is up

@@ -219,7 +219,7 @@ static bool hello_check_versions(struct stream *stream)
     const struct frame_hello *hello = &stream->hello;
     if (!frame_hello_supports_floor(hello)) {
         stream_refuse(stream, NOTE_REFUSED, "%s",
-                      "its batond is older than 1.1.0: stop all nodes that run such a release, and upgrade them "
+                      "its batond is older than 1.2.0: stop all nodes that run such a release, and upgrade them "
                       "together");
         return false;
     }

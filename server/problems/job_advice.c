@@ -80,7 +80,6 @@ struct advice job_advice(const struct job_status *job)
     if (rule != NULL) {
         rule->advise(&advice, job);
         struct trigger_target target = find_target(job);
-        target.lacks_seen_triggers = job->lacks_seen_triggers;
         if (slice_equal(advice.action.job, job->id) && !slice_is_present(advice.action.host)) {
             target.seen_token = job->seen_token; /* the trigger is for all hosts, not only the one that has failed */
         }

@@ -35,18 +35,6 @@ static struct advised_action look_at(const struct trigger_target *target, bool i
     return (struct advised_action){ADVISE_HISTORY, .job = target->job, .host = target->host};
 }
 
-/* Without `--seen`, only the operator can tell whether the job still needs the trigger. */
-static void make_conditional(const struct trigger_target *target, struct advice *advice)
-{
-    if (target->lacks_seen_triggers) {
-        advice_set_alternative(advice, "If the job has not run since, and no host waits to run it", advice->action);
-        advice_set(advice, (struct advised_action){ADVISE_HISTORY, .job = target->job, .host = advice->action.host});
-    } else {
-        advice->action.has_seen = true;
-        advice->action.seen_token = target->seen_token;
-    }
-}
-
 void trigger_filter(const struct trigger_target *target, struct advice *advice)
 {
     if (!advice->has_action || advice->action.verb != ADVISE_TRIGGER) {
@@ -57,7 +45,8 @@ void trigger_filter(const struct trigger_target *target, struct advice *advice)
         if (target->has_open_firing) {
             advice_set(advice, (struct advised_action){ADVISE_FIRINGS, .job = target->job});
         } else {
-            make_conditional(target, advice);
+            advice->action.has_seen = true;
+            advice->action.seen_token = target->seen_token;
         }
         return;
     }

@@ -15,12 +15,11 @@ struct trigger_target {
     struct pending_run pending;
     uint64_t seen_token;
     bool has_agent;
-    bool is_away;             /* the host is absent */
-    bool lacks_seen_triggers; /* see struct job_status */
-    bool was_skipped;         /* skip_if has skipped the last trigger */
-    bool has_open_firing;     /* no agent has the job, and its script would get an open firing instead of the trigger */
-    bool may_still_run;       /* its script has lost the lock, and has not reported since */
-    bool is_result_unknown;   /* it may have succeeded in the cluster from before a restore */
+    bool is_away;           /* the host is absent */
+    bool was_skipped;       /* skip_if has skipped the last trigger */
+    bool has_open_firing;   /* no agent has the job, and its script would get an open firing instead of the trigger */
+    bool may_still_run;     /* its script has lost the lock, and has not reported since */
+    bool is_result_unknown; /* it may have succeeded in the cluster from before a restore */
 };
 
 /* If the advised action is a trigger that is not safe for `target`, replaces it with an action that shows why. The

@@ -93,9 +93,9 @@ def entry_lengths(frame):
 
 
 def hello_body(name, to, cluster_id, incarnation, run_id=None, number=1):
-    """The hello of a member that runs 1.1.0: of a new run of its process, or of the one with `run_id`, as its connection `number`."""
+    """The hello of a member that runs 1.2.0: of a new run of its process, or of the one with `run_id`, as its connection `number`."""
     return b"".join([
-        field_varint(1, 1), field_varint(2, 2), field_varint(3, 1), field_varint(4, 11), field_varint(5, 0),
+        field_varint(1, 1), field_varint(2, 2), field_varint(3, 1), field_varint(4, 12), field_varint(5, 0),
         field_varint(6, 0), field_bytes(7, cluster_id), field_bytes(8, incarnation), field_bytes(9, run_id or os.urandom(16)),
         field_bytes(10, os.urandom(32)), field_fixed64(11, number), field_bytes(12, name.encode()),
         field_bytes(13, to.encode()), field_bytes(14, b"127.0.0.1:1"), field_varint(15, 1), field_varint(16, 1),

@@ -13,25 +13,14 @@ uint32_t rules_version_newest(void)
 
 uint32_t rules_version_needed(const struct command *command)
 {
-    if (slice_is_present(command->origin.actor) && command->kind != COMMAND_PUT_SCHEDULE) {
-        return RULES_VERSION_ACTIONS;
-    }
     switch (command->kind) {
     case COMMAND_RULES:
         return command->rules.version;
     case COMMAND_PUT_SCHEDULE:
     case COMMAND_PUT_TIMETABLE:
         return 14;
-    case COMMAND_PUT_NODE:
-        return RULES_VERSION_HOST_FACTS;
-    case COMMAND_RENEW_BATCH:
-    case COMMAND_PUT_GROUP:
-    case COMMAND_DELETE_GROUP:
-    case COMMAND_PUT_FREEZE:
-    case COMMAND_DELETE_FREEZE:
-        return 2;
     default:
-        return 1;
+        return RULES_VERSION_FIRST;
     }
 }
 

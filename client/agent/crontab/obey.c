@@ -1,6 +1,6 @@
 /* Decides which settings count in a comment with a mistyped beginning, such as "# baton hosts=each".
  *
- * Agents of 1.1.0 ignore such a comment. If it renamed a job, they and newer agents would each run the job, under two
+ * Such a comment never renames a job. If it did, agents of 1.2.0 and newer ones would each run the job, under two
  * names. That rules out `job`, and the agent's own keys, among which is `prefix`. */
 #include <string.h>
 

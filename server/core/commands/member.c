@@ -12,8 +12,6 @@
 #include "core/store/fleet.h"
 #include "core/store/table.h"
 
-#include "core/model/feature_version.h"
-
 static bool refuse_objection(const struct member_facts *facts, struct outcome *outcome)
 {
     switch (facts->objection) {
@@ -176,9 +174,8 @@ bool member_change_is_sound(const struct table_image *numbers)
         return change->id == 0;
     }
     bool adds = change->kind == MEMBER_CHANGE_ADD;
-    return numbers->rules_version >= RULES_VERSION_GROUPS && (adds || change->kind == MEMBER_CHANGE_REMOVE) &&
-           change->id >= 1 && change->id < numbers->next_member_id && change->replaced_id < change->id &&
-           text_is_sound(change->name, sizeof change->name, true) &&
+    return (adds || change->kind == MEMBER_CHANGE_REMOVE) && change->id >= 1 && change->id < numbers->next_member_id &&
+           change->replaced_id < change->id && text_is_sound(change->name, sizeof change->name, true) &&
            text_is_sound(change->http, sizeof change->http, adds) &&
            text_is_sound(change->raft, sizeof change->raft, adds);
 }

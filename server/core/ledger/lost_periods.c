@@ -136,7 +136,7 @@ void lost_periods_annotate(const struct table_image *numbers, struct firing_view
 bool lost_periods_are_sound(const struct table_image *numbers)
 {
     const struct lost_periods *periods = &numbers->lost_periods;
-    if (periods->count > (numbers->rules_version >= RULES_VERSION_LOST_PERIODS ? LOST_PERIODS_KEPT : 0)) {
+    if (periods->count > LOST_PERIODS_KEPT) {
         return false;
     }
     for (const struct lost_period *period = periods->list; period < periods->list + periods->count; period++) {

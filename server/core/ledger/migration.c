@@ -38,12 +38,12 @@ void migration_begin(struct schedule_draft *draft)
     timetable->unlisted = (struct slice){0};
 }
 
-bool migration_is_sound(const struct timetable_image *timetable, const struct table_image *numbers)
+bool migration_is_sound(const struct timetable_image *timetable)
 {
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         if (timetable->declarers[i].is_former && (timetable->declarers[i].is_agent || !timetable->has_had_agent)) {
             return false;
         }
     }
-    return !timetable->has_had_agent || numbers->rules_version >= RULES_VERSION_FORMER_DECLARERS;
+    return true;
 }

@@ -15,6 +15,6 @@ bool migration_is_due(const struct lock_table *table, const struct declarer_imag
 void migration_begin(struct schedule_draft *draft);
 
 /* Validates the fields that this module sets, in a timetable from a snapshot. */
-bool migration_is_sound(const struct timetable_image *timetable, const struct table_image *numbers);
+bool migration_is_sound(const struct timetable_image *timetable);
 
 #endif

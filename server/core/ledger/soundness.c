@@ -1,7 +1,6 @@
 #include "core/ledger/soundness.h"
 
 #include "core/ledger/migration.h"
-#include "core/model/feature_version.h"
 #include "core/model/ledger.h"
 #include "core/store/table.h"
 
@@ -37,9 +36,9 @@ static bool declarers_are_sound(const struct timetable_image *timetable)
     return true;
 }
 
-static bool sides_are_sound(const struct timetable_image *timetable, const struct table_image *numbers)
+static bool sides_are_sound(const struct timetable_image *timetable)
 {
-    if (timetable->n_sides > (numbers->rules_version >= RULES_VERSION_SIDES ? LIMIT_SIDES : 0)) {
+    if (timetable->n_sides > LIMIT_SIDES) {
         return false;
     }
     for (size_t i = 0; i < timetable->n_sides; i++) {
@@ -57,9 +56,8 @@ static bool sides_are_sound(const struct timetable_image *timetable, const struc
 
 static bool change_is_sound(const struct timetable_image *timetable, const struct table_image *numbers)
 {
-    bool may_have_wall = timetable->has_changed || numbers->rules_version >= RULES_VERSION_KEPT_RANGES;
     return timetable->changed_ms <= (timetable->has_changed ? numbers->now_ms : 0) &&
-           (may_have_wall ? table_wall_is_sound(timetable->changed_wall_ms) : timetable->changed_wall_ms == 0);
+           table_wall_is_sound(timetable->changed_wall_ms);
 }
 
 static bool unplanned_is_sound(const struct timetable_image *timetable)
@@ -71,53 +69,24 @@ static bool unplanned_is_sound(const struct timetable_image *timetable)
            is_within(timetable->unplanned_holder, LIMIT_NAME_BYTES);
 }
 
-/* Validates the fields that feature version 11 has added to a timetable. */
-static bool outdated_hosts_are_sound(const struct timetable_image *timetable, const struct table_image *numbers)
+/* Validates the job information, the unlisted declarers and `hostless_wall_ms`. */
+static bool presence_is_sound(const struct timetable_image *timetable)
 {
-    bool is_used = timetable->changed_firing_s != 0;
-    for (size_t i = 0; i < timetable->n_declarers; i++) {
-        is_used = is_used || timetable->declarers[i].is_outdated || timetable->declarers[i].has_deferred;
+    if (timetable->info.expected_every_ms == 0 && timetable->expected_wall_ms != 0) {
+        return false;
     }
-    return !is_used || (numbers->rules_version >= RULES_VERSION_OUTDATED_HOSTS && timetable->changed_firing_s >= 0 &&
-                        timetable->changed_firing_s < FIRING_NEVER_S);
+    return job_info_field_out_of_range(&timetable->info) == NULL && table_wall_is_sound(timetable->expected_wall_ms) &&
+           timetable->unlisted.len % UNLISTED_BYTES == 0 && timetable->unlisted.len <= DRAFT_UNLISTED_BYTES &&
+           timetable->hostless_wall_ms >= 0 && table_wall_is_sound(timetable->hostless_wall_ms);
 }
 
-/* Validates the fields that feature versions 5 and 6 have added to a timetable: the declarers' flags, the unlisted
- * declarers, `hostless_wall_ms` and the job information. */
-static bool presence_is_sound(const struct timetable_image *timetable, const struct table_image *numbers)
-{
-    const struct job_info *info = &timetable->info;
-    if (!migration_is_sound(timetable, numbers)) {
-        return false;
-    }
-    bool is_used = slice_is_present(timetable->unlisted) || timetable->hostless_wall_ms != 0 ||
-                   info->estimate_ms != 0 || slice_is_present(info->description) || slice_is_present(info->source);
-    for (size_t i = 0; i < timetable->n_declarers; i++) {
-        is_used = is_used || timetable->declarers[i].is_agent || timetable->declarers[i].is_superseded ||
-                  timetable->declarers[i].constraints_hash != 0;
-    }
-    if (info->expected_every_ms == 0
-            ? timetable->expected_wall_ms != 0
-            : numbers->rules_version < RULES_VERSION_REPORTS || !table_wall_is_sound(timetable->expected_wall_ms)) {
-        return false;
-    }
-    bool has_request_limits = info->first_request_within_ms != 0 || info->last_request_within_ms != 0;
-    if (has_request_limits && numbers->rules_version < RULES_VERSION_REPORTS) {
-        return false;
-    }
-    return !(is_used || info->expected_every_ms != 0 || has_request_limits) ||
-           (numbers->rules_version >= RULES_VERSION_FLEET && job_info_field_out_of_range(info) == NULL &&
-            timetable->unlisted.len % UNLISTED_BYTES == 0 && timetable->unlisted.len <= DRAFT_UNLISTED_BYTES &&
-            timetable->hostless_wall_ms >= 0 && table_wall_is_sound(timetable->hostless_wall_ms));
-}
-
-static bool cause_is_sound(const struct refusal_note *note, const struct table_image *numbers)
+static bool cause_is_sound(const struct refusal_note *note)
 {
     if (!refusal_cause_is_stated(&note->cause) && note->wall_ms == 0) {
         return true;
     }
-    return numbers->rules_version >= RULES_VERSION_CAUSES && slice_is_present(note->message) &&
-           note->cause.halting_host.len <= LIMIT_NAME_BYTES && table_wall_is_sound(note->wall_ms);
+    return slice_is_present(note->message) && note->cause.halting_host.len <= LIMIT_NAME_BYTES &&
+           table_wall_is_sound(note->wall_ms);
 }
 
 static bool note_is_sound(const struct refusal_note *note, const struct table_image *numbers)
@@ -125,14 +94,13 @@ static bool note_is_sound(const struct refusal_note *note, const struct table_im
     if (!slice_is_present(note->message)) {
         return note->planned_s == 0 && note->trigger == 0 && note->reason == FIRING_REASON_NONE;
     }
-    return numbers->rules_version >= RULES_VERSION_ROLLING && is_within(note->message, LIMIT_REASON_BYTES) &&
-           is_instant(note->planned_s) && note->trigger < numbers->next_token && firing_reason_is_miss(note->reason);
+    return is_within(note->message, LIMIT_REASON_BYTES) && is_instant(note->planned_s) &&
+           note->trigger < numbers->next_token && firing_reason_is_miss(note->reason);
 }
 
-static bool refused_holder_is_sound(struct slice holder, const struct table_image *numbers)
+static bool refused_holder_is_sound(struct slice holder)
 {
-    return !slice_is_present(holder) ||
-           (numbers->rules_version >= RULES_VERSION_TTL_REFUSALS && is_within(holder, LIMIT_NAME_BYTES));
+    return !slice_is_present(holder) || is_within(holder, LIMIT_NAME_BYTES);
 }
 
 static bool timetable_is_sound(const struct timetable_image *timetable, const struct table_image *numbers)
@@ -140,64 +108,47 @@ static bool timetable_is_sound(const struct timetable_image *timetable, const st
     return timetable_field_out_of_range(&timetable->definition) == NULL && timetable->next_s >= 0 &&
            timetable->next_s <= FIRING_NEVER_S && is_instant(timetable->last_closed_s) &&
            is_instant(timetable->idle_since_s) && change_is_sound(timetable, numbers) &&
-           unplanned_is_sound(timetable) && declarers_are_sound(timetable) && presence_is_sound(timetable, numbers) &&
-           outdated_hosts_are_sound(timetable, numbers) && sides_are_sound(timetable, numbers) &&
-           note_is_sound(&timetable->note, numbers) && cause_is_sound(&timetable->note, numbers) &&
-           refused_holder_is_sound(timetable->ttl_refused_holder, numbers);
+           unplanned_is_sound(timetable) && declarers_are_sound(timetable) && migration_is_sound(timetable) &&
+           presence_is_sound(timetable) && is_instant(timetable->changed_firing_s) && sides_are_sound(timetable) &&
+           note_is_sound(&timetable->note, numbers) && cause_is_sound(&timetable->note) &&
+           refused_holder_is_sound(timetable->ttl_refused_holder);
 }
 
 /* ---- records ---- */
 
-static bool reason_is_sound(const struct firing_image *record, const struct table_image *numbers)
+/* Checks that each flag of the record occurs only in a state that can have it. */
+static bool flags_are_sound(const struct firing_image *record)
+{
+    if (record->was_missed && (record->state == FIRING_MISSED || record->state == FIRING_SUCCEEDED)) {
+        return false;
+    }
+    if (record->is_given_up && !firing_is_waiting(record)) {
+        return false;
+    }
+    if ((record->is_paused_later || record->skip_s != 0) && record->state != FIRING_OPEN) {
+        return false;
+    }
+    if (record->has_rebooted && record->token == 0) {
+        return false;
+    }
+    if ((record->is_unreported || record->lacks_result) && record->state != FIRING_SUCCEEDED) {
+        return false;
+    }
+    return !record->is_excused || record->state == FIRING_MISSED;
+}
+
+static bool reason_is_sound(const struct firing_image *record)
 {
     bool is_failure = firing_reason_is_failure(record->reason);
     bool is_miss = firing_reason_is_miss(record->reason);
-    bool keeps_reasons = numbers->rules_version >= RULES_VERSION_KEPT_REASONS;
-    if (record->was_missed && (!keeps_reasons || record->state == FIRING_MISSED || record->state == FIRING_SUCCEEDED)) {
-        return false;
-    }
-    if (record->is_given_up && (!firing_is_waiting(record) || numbers->rules_version < RULES_VERSION_ROUNDS)) {
-        return false;
-    }
-    if (record->is_paused_later &&
-        (record->state != FIRING_OPEN || numbers->rules_version < RULES_VERSION_LATER_PAUSES)) {
-        return false;
-    }
-    if (record->ttl_refusal != TTL_REFUSAL_NONE &&
-        (record->ttl_refusal > TTL_REFUSAL_TOO_LONG || numbers->rules_version < RULES_VERSION_TTL_REFUSALS)) {
-        return false;
-    }
-    if (record->has_host_pause && numbers->rules_version < RULES_VERSION_PAUSED_HOSTS) {
-        return false;
-    }
-    if (record->has_rebooted && (record->token == 0 || numbers->rules_version < RULES_VERSION_REBOOT_HISTORY)) {
-        return false;
-    }
-    if (record->is_unreported &&
-        (record->state != FIRING_SUCCEEDED || numbers->rules_version < RULES_VERSION_PLANNED_EXPIRY)) {
-        return false;
-    }
-    if (record->lacks_result &&
-        (record->state != FIRING_SUCCEEDED || numbers->rules_version < RULES_VERSION_UNKNOWN_RESULTS)) {
-        return false;
-    }
-    if (record->is_excused &&
-        (record->state != FIRING_MISSED || numbers->rules_version < RULES_VERSION_REBOOT_DELAYS)) {
-        return false;
-    }
-    if (record->skip_s != 0 && (record->state != FIRING_OPEN || !is_instant(record->skip_s) ||
-                                numbers->rules_version < RULES_VERSION_SKIPPED_TURNS)) {
-        return false;
-    }
-    if ((record->reason >= FIRING_REASON_DRAINED && numbers->rules_version < RULES_VERSION_FLEET) ||
-        (record->reason >= FIRING_REASON_UNVERIFIED && numbers->rules_version < RULES_VERSION_ROUNDS)) {
+    if (record->ttl_refusal > TTL_REFUSAL_TOO_LONG || !is_instant(record->skip_s)) {
         return false;
     }
     switch (record->state) {
     case FIRING_OPEN:
         return is_failure || is_miss;
     case FIRING_RUNNING:
-        return record->reason == FIRING_REASON_NONE || (keeps_reasons && is_miss);
+        return record->reason == FIRING_REASON_NONE || is_miss;
     case FIRING_SUCCEEDED:
         return record->reason == FIRING_REASON_NONE;
     case FIRING_FAILED:
@@ -216,23 +167,19 @@ static bool shown_run_is_sound(const struct firing_image *record, const struct t
     }
     return record->token < numbers->next_token && is_within(record->holder, LIMIT_NAME_BYTES) &&
            table_wall_is_sound(record->started_wall_ms) && table_wall_is_sound(record->ended_wall_ms) &&
-           (record->has_exit_code || record->exit_code == 0) &&
-           (record->outlived_ms == 0 || numbers->rules_version >= RULES_VERSION_OUTLIVED_LOCKS);
+           (record->has_exit_code || record->exit_code == 0);
 }
 
 static bool subject_is_sound(const struct firing_image *record, const struct table_image *numbers)
 {
     bool is_marked = record->is_ahead || record->is_unplanned;
-    if ((record->is_forced || record->rerun_of_s != 0) &&
-        (record->trigger == 0 || !is_instant(record->rerun_of_s) || numbers->rules_version < RULES_VERSION_ROLLING)) {
+    if ((record->is_forced || record->rerun_of_s != 0) && (record->trigger == 0 || !is_instant(record->rerun_of_s))) {
         return false;
     }
-    if ((record->is_solo || record->continues_s != 0) &&
-        (record->trigger == 0 || !is_instant(record->continues_s) || numbers->rules_version < RULES_VERSION_ROUNDS)) {
+    if ((record->is_solo || record->continues_s != 0) && (record->trigger == 0 || !is_instant(record->continues_s))) {
         return false;
     }
-    if (record->joined_round != 0 && (record->trigger == 0 || record->joined_round >= firing_round(record) ||
-                                      numbers->rules_version < RULES_VERSION_SEEN_TRIGGERS)) {
+    if (record->joined_round != 0 && (record->trigger == 0 || record->joined_round >= firing_round(record))) {
         return false;
     }
     if (firing_is_range(record)) {
@@ -243,19 +190,17 @@ static bool subject_is_sound(const struct firing_image *record, const struct tab
            (record->trigger == 0 ? record->trigger_key == 0 : record->trigger < numbers->next_token && !is_marked);
 }
 
-static bool local_time_is_sound(const struct firing_image *record, const struct table_image *numbers)
+static bool local_time_is_sound(const struct firing_image *record)
 {
-    return record->local_s == 0 || (numbers->rules_version >= RULES_VERSION_LOCAL_TIMES &&
-                                    is_instant(record->local_s) && record->trigger == 0 && !firing_is_range(record));
+    return record->local_s == 0 || (is_instant(record->local_s) && record->trigger == 0 && !firing_is_range(record));
 }
 
 static bool record_is_sound(const struct firing_image *record, const struct table_image *numbers)
 {
     return is_instant(record->first_s) && is_instant(record->planned_s) && record->first_s <= record->planned_s &&
            record->window_end_ms >= 0 && record->window_end_ms <= FIRING_NEVER_S * 1000 + (int64_t)LIMIT_WINDOW_MS &&
-           subject_is_sound(record, numbers) && local_time_is_sound(record, numbers) &&
-           reason_is_sound(record, numbers) && shown_run_is_sound(record, numbers) &&
-           (!record->is_in_doubt || numbers->rules_version >= RULES_VERSION_DOUBTED_FIRINGS);
+           subject_is_sound(record, numbers) && local_time_is_sound(record) && flags_are_sound(record) &&
+           reason_is_sound(record) && shown_run_is_sound(record, numbers);
 }
 
 static bool is_in_order(const struct firing_image *newer, const struct firing_image *older)
@@ -279,9 +224,6 @@ static bool ledger_is_sound(const struct schedule_image *image, const struct tab
 
 bool firings_are_sound(const struct schedule_image *image, const struct table_image *numbers)
 {
-    if (numbers->rules_version < RULES_VERSION_FIRINGS) {
-        return !image->has_timetable && image->n_firings == 0;
-    }
     return (!image->has_timetable || timetable_is_sound(&image->timetable, numbers)) &&
            image->n_firings <= FIRINGS_MAX && ledger_is_sound(image, numbers);
 }
@@ -313,27 +255,24 @@ static bool report_is_sound(const struct rolling_image *rolling)
            is_instant(report->until_s) && report->stage <= LIMIT_STAGE;
 }
 
-static bool participant_times_are_sound(const struct rolling_image *rolling, const struct table_image *numbers)
+static bool participant_times_are_sound(const struct rolling_image *rolling)
 {
     const struct wall_span reboot = rolling->last_reboot;
     if (rolling->joined_wall_ms == 0 && rolling->skipped_round_s == 0 && reboot.from_ms == 0 && reboot.to_ms == 0 &&
         rolling->rebooted_wall_ms == 0 && !rolling->has_vanished) {
         return true;
     }
-    return numbers->rules_version >= RULES_VERSION_ROLLOUT && slice_is_present(rolling->constraints.job) &&
-           rolling->joined_wall_ms >= 0 && table_wall_is_sound(rolling->joined_wall_ms) &&
-           is_instant(rolling->skipped_round_s) && reboot.from_ms >= 0 && reboot.from_ms <= reboot.to_ms &&
-           table_wall_is_sound(reboot.to_ms) && rolling->rebooted_wall_ms >= 0 &&
-           table_wall_is_sound(rolling->rebooted_wall_ms);
+    return slice_is_present(rolling->constraints.job) && rolling->joined_wall_ms >= 0 &&
+           table_wall_is_sound(rolling->joined_wall_ms) && is_instant(rolling->skipped_round_s) &&
+           reboot.from_ms >= 0 && reboot.from_ms <= reboot.to_ms && table_wall_is_sound(reboot.to_ms) &&
+           rolling->rebooted_wall_ms >= 0 && table_wall_is_sound(rolling->rebooted_wall_ms);
 }
 
 bool rolling_is_sound(const struct schedule_image *image, const struct table_image *numbers)
 {
     const struct rolling_image *rolling = &image->rolling;
     const struct slice host = participant_host(image->id, rolling->constraints.job);
-    return (!rolling_is_used(rolling) || numbers->rules_version >= RULES_VERSION_ROLLING) &&
-           (!rolling_needs_rounds(rolling) || numbers->rules_version >= RULES_VERSION_ROUNDS) &&
-           report_is_sound(rolling) && participant_times_are_sound(rolling, numbers) &&
+    return report_is_sound(rolling) && participant_times_are_sound(rolling) &&
            rolling->waived_token < numbers->next_token &&
            constraints_field_out_of_range(&rolling->constraints, image->id, host) == NULL &&
            rolling->participation <= (slice_is_present(host) ? PARTICIPATION_PLACEHOLDER : PARTICIPATION_NONE) &&

@@ -14,9 +14,9 @@
 
 #include "core/model/command.h"
 
-/* The version of release 1.1.0, and the lowest at which a node serves requests. Lower versions occur only in stored
+/* The version of release 1.2.0, and the lowest at which a node serves requests. Lower versions occur only in stored
  * data and at the start of a new log, so only apply, load and the codec test for them. */
-#define RULES_VERSION_FLOOR 11u
+#define RULES_VERSION_FLOOR 12u
 
 /* Locks with a TTL, occurrences, policies and revocation. Every log starts at this version, whichever build wrote
  * it. */
@@ -24,20 +24,14 @@
 /* Groups, freezes, batches of renewals, membership changes, overdue schedules, and commands that are bound to a holder.
  * A late success closes its occurrence even if its run is no longer kept. */
 #define RULES_VERSION_GROUPS             2u
-/* A grant may have no deadline, and an acquire may require a policy. */
-#define RULES_VERSION_ENDLESS            3u
 /* A renewal never moves a deadline earlier. */
 #define RULES_VERSION_MONOTONIC_DEADLINE 4u
-/* An acquire may carry a quota of schedules. */
-#define RULES_VERSION_QUOTAS             4u
 /* Every ISO 8601 time with an offset counts as an instant, not only RFC 3339. An acquire may state that its occurrence
  * was expanded from @minute, @hour or @day (`occurrence_period_s`). */
 #define RULES_VERSION_ISO_8601           4u
 /* Timetables, ledgers of firings, provisional grants, the agreed wall clock, downtime, and late outcomes other than
  * success. */
 #define RULES_VERSION_FIRINGS            4u
-/* A cron expression may have the DST marker (TIMETABLE_DST_MARKER). */
-#define RULES_VERSION_DST_MARKER         5u
 /* The recorded reason for a missed firing is not overwritten when a grant of the firing is abandoned, or when an
  * acquire is refused after the firing's window. */
 #define RULES_VERSION_KEPT_REASONS       5u
@@ -53,8 +47,6 @@
 /* Rolling jobs and their constraints, parents, acquires that decline to run a firing, stopping a job, running a past
  * firing again, and timetables that don't repeat. */
 #define RULES_VERSION_ROLLING            5u
-/* A schedule without a policy may have several grants at once, if each was acquired with `may_overlap`. */
-#define RULES_VERSION_OVERLAP            5u
 /* To decide without an agreed wall clock whether an instant is in the future, the table estimates the time: the last
  * agreed time plus the cluster time since then, or the entry's wall clock if that is later
  * (table_estimated_wall_ms). */
@@ -62,9 +54,6 @@
 /* Consecutive missed firings can be stored as one range. When one of them runs late after all, the range keeps its
  * first and last instant if the range began under an earlier timetable. */
 #define RULES_VERSION_KEPT_RANGES        5u
-/* A holder can return an unused grant (FIRING_REASON_RETURNED), which leaves the reason in the firing's record
- * unchanged. */
-#define RULES_VERSION_RETURNED_GRANTS    6u
 /* Rolling jobs have stages, an order of turns, reboots and tolerated failures. A participant whose agent has stopped
  * halts the job like one whose agent is down. */
 #define RULES_VERSION_ROUNDS             6u
@@ -74,16 +63,9 @@
  * COMMAND_PUT_TIMETABLE from the agent's host or from an admin, or when the schedule joins a rolling job
  * (ledger/participants.h). */
 #define RULES_VERSION_PARENTS            6u
-/* An agent reports an id of its process, a configuration file that it has rejected, and hashes of its jobs'
- * definitions. A timetable may state how often a success is expected. */
-#define RULES_VERSION_REPORTS            6u
 /* A notifier's lock has a short maximum TTL, and status evaluates the delivery report in the notifier's state. A
  * schedule with a policy, or of a rolling job, cannot be registered as a notifier's lock. */
 #define RULES_VERSION_NOTIFIER_WORK      6u
-/* Admin actions are recorded, and problems can be acknowledged. */
-#define RULES_VERSION_ACTIONS            6u
-/* A heartbeat may carry quotas for the number of agents per host and for the number of jobs that agents list. */
-#define RULES_VERSION_FLEET_QUOTAS       6u
 /* A host is forgotten in portions: one command forgets at most one of its agents, and a limited number of its
  * participants. */
 #define RULES_VERSION_HOST_PORTIONS      6u
@@ -91,11 +73,6 @@
  * that a stage command has failed, and why an agent has rejected its configuration. The time of a refused acquire is
  * stored too. */
 #define RULES_VERSION_CAUSES             7u
-/* An acquire can be limited to its firing's window by the agreed wall clock (`start_within_ms`), and an agent can
- * report that its own clock is wrong. */
-#define RULES_VERSION_START_WINDOW       7u
-/* Agents report warnings and their boot id, by which nodes are matched to hosts. */
-#define RULES_VERSION_HOST_FACTS         7u
 /* A tick closes a participant's firing that a pause or drain has skipped. */
 #define RULES_VERSION_SKIPPED_TURNS      7u
 /* A participant stores when its last reboot began and ended. That time explains, and may excuse, missed firings. */
@@ -114,8 +91,6 @@
 /* A reboot waits while it would cost the cluster its majority, while the job is paused, while jobs that started earlier
  * still run on the host, and while an inhibitor blocks the shutdown. A reboot also has its own deadline. */
 #define RULES_VERSION_REBOOT_WAIT        7u
-/* A cron expression may have a weekday with an offset ("tue#2+2"), or a period with a start ("@every 2w from …"). */
-#define RULES_VERSION_CALENDAR           7u
 /* When the last agent of a job withdraws it, the table records that the job was removed. */
 #define RULES_VERSION_REMOVALS           7u
 /* If a known agent fails to start, its heartbeat updates only `rejection`, the configuration error that the table
@@ -125,8 +100,6 @@
 #define RULES_VERSION_REBOOT_HISTORY     7u
 /* A former participant records whether it left its job because its agent timed out. */
 #define RULES_VERSION_VANISHED_HOSTS     7u
-/* A freeze can be planned for a later time. */
-#define RULES_VERSION_PLANNED_PAUSES     7u
 /* Earlier failures do not halt a job whose participants all have `on_error: continue`. */
 #define RULES_VERSION_CONTINUE           7u
 /* A holder can announce that it will let its lock expire, and that expiry is no failure. */
@@ -138,11 +111,6 @@
 #define RULES_VERSION_WALL_END           8u
 /* Deleting the freeze that a restore has set leaves a planned pause of all jobs in force. */
 #define RULES_VERSION_KEPT_PLANS         8u
-/* An acquire can request that its planned firing counts as skipped if an earlier run holds the lock. */
-#define RULES_VERSION_SKIP_OVERLAP       8u
-/* An agent that has rejected its configuration file reports the id prefixes of that file's jobs. Status shows the
- * rejection under these prefixes even if the agent lists no job with them. */
-#define RULES_VERSION_REJECTION_PREFIXES 8u
 /* When the table checks whether a reboot keeps the majority, it counts a node as running on every host that has the
  * node's boot id. */
 #define RULES_VERSION_SHARED_BOOT_IDS    8u
@@ -193,8 +161,6 @@
 #define RULES_VERSION_PAUSED_PARENTS     11u
 /* A participant's first reported stage is stored even if its acquire is refused early, as for a pause. */
 #define RULES_VERSION_FIRST_STAGES       11u
-/* The version of release 1.2.0. Each behaviour that the release adds has a name of its own below, with this value. */
-#define RULES_VERSION_RELEASE_1_2        12u
 /* Of hosts that declare different times, the one that is due first runs the job (ledger/sides.h). This replaces the
  * outdated hosts of version 11. */
 #define RULES_VERSION_SIDES              12u
@@ -202,9 +168,6 @@
 #define RULES_VERSION_LENGTHENED_TTLS    12u
 /* A firing's record notes that a host was refused for its TTL, and the timetable stores that host's name. */
 #define RULES_VERSION_TTL_REFUSALS       12u
-/* A trigger may state what its sender has seen. It then opens only where it is still needed, and shares one run with a
- * waiting firing (ledger/joined.h). */
-#define RULES_VERSION_SEEN_TRIGGERS      12u
 /* The children of a rolling job go on without a host that has a pause of its own (ledger/parents.h). */
 #define RULES_VERSION_PAUSED_HOSTS       12u
 /* Once a pause has skipped a firing, the refusal of a late request does not replace the reason `frozen`. */
@@ -224,8 +187,9 @@
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);
 
-/* The lowest feature version under which `command` may be applied. The leader does not propose the command below that
- * version. For COMMAND_RULES, it is the version that the command sets. */
+/* The feature version that `command` needs, if that is above RULES_VERSION_FLOOR. No node proposes or forwards the
+ * command below that version. Any other command gets RULES_VERSION_FIRST, and not the floor, because apply also checks
+ * the commands of old logs. For COMMAND_RULES, the result is the version that the command sets. */
 uint32_t rules_version_needed(const struct command *command);
 
 /* The policy for a schedule to which no stored policy applies. A notifier's lock has another default

@@ -136,22 +136,6 @@ bool timetable_fires_once(const struct timetable_definition *definition)
     return slice_begins(timetable_without_marker(definition).cron, slice_of("@at "));
 }
 
-bool timetable_needs_calendar(const struct timetable_definition *definition)
-{
-    const struct slice cron = definition->cron;
-    /* Scan the weekday field, which is the last one, backwards for a '#' or 'L' with an offset. `has_sign` says whether
-     * a '+' or '-' follows in the same list element. */
-    bool has_sign = false;
-    for (size_t i = cron.len; i-- > 0 && cron.base[i] != ' ';) {
-        uint8_t byte = lower_case(cron.base[i]);
-        if (has_sign && (byte == '#' || byte == 'l')) {
-            return true;
-        }
-        has_sign = byte == '+' || byte == '-' || (has_sign && byte != ',');
-    }
-    return slice_begins(cron, slice_of("@every "));
-}
-
 bool timetable_repeats(const struct timetable_definition *definition)
 {
     const struct slice cron = timetable_without_marker(definition).cron;

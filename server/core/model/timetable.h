@@ -47,9 +47,6 @@ int64_t firing_window_end_ms(const struct timetable_definition *definition, int6
 void timetable_append_times(struct buffer *text, const struct timetable_definition *definition);
 bool timetable_repeats(const struct timetable_definition *definition);    /* false for @manual and @at */
 bool timetable_fires_once(const struct timetable_definition *definition); /* true for @at */
-/* Whether the expression needs RULES_VERSION_CALENDAR, because it has a weekday with an offset ("tue#2+2") or a period
- * with a start ("@every 2w from …"). */
-bool timetable_needs_calendar(const struct timetable_definition *definition);
 bool timetable_has_marker(const struct timetable_definition *definition);
 struct timetable_definition timetable_without_marker(const struct timetable_definition *definition);
 

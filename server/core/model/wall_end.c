@@ -33,5 +33,5 @@ bool wall_end_is_sound(const struct table_image *numbers, int64_t end_wall_ms)
         return true;
     }
     bool is_over = numbers->wall_is_agreed && end_wall_ms <= numbers->wall_ms;
-    return numbers->rules_version >= RULES_VERSION_WALL_END && !is_over;
+    return !is_over;
 }

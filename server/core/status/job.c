@@ -2,7 +2,6 @@
  * parts (rolling_summary.c). */
 #include "core/store/job.h"
 #include "core/ledger/declarers.h"
-#include "core/model/feature_version.h"
 #include "core/model/instant.h"
 #include "core/status/holds.h"
 #include "core/status/parts.h"
@@ -396,7 +395,6 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
         status->cause.retry = find_retry(&derivation, summary, status);
     }
     status->seen_token = find_seen_token(&derivation, summary, status);
-    status->lacks_seen_triggers = table->numbers.rules_version < RULES_VERSION_SEEN_TRIGGERS;
     status->absent_host = status->state == JOB_NO_HOST ? find_absent_host(table, summary) : (struct job_host){0};
     status->absent_host_drain =
         status->absent_host.is_drained ? host_find_drain(table, status->absent_host.name) : (struct freeze_view){0};

@@ -100,10 +100,6 @@ uint64_t downtime_end_ms(const struct table_image *numbers, uint64_t since_ms, u
 bool downtime_is_sound(const struct table_image *numbers)
 {
     const struct downtime *downtime = &numbers->downtime;
-    if (numbers->rules_version < RULES_VERSION_FIRINGS &&
-        (numbers->wall_is_agreed || downtime->has_anchor || downtime->has_new_leader)) {
-        return false;
-    }
     if (!downtime->has_anchor) {
         return downtime->anchor_ms == 0 && downtime->anchor_wall_ms == 0 && downtime->n_outages == 0;
     }

@@ -2,7 +2,6 @@
  * planned pauses. */
 #include "core/store/fleet.h"
 
-#include "core/model/feature_version.h"
 #include "core/model/wall_end.h"
 #include "core/store/actions.h"
 #include "core/store/draft.h"
@@ -190,7 +189,6 @@ static bool load_list(struct lock_table *table, const struct job_list_image *ima
 {
     size_t n_jobs;
     return job_lines_are_sound(image->jobs, &n_jobs) && definitions_are_sound(image->definitions, n_jobs) &&
-           (!slice_is_present(image->definitions) || table->numbers.rules_version >= RULES_VERSION_REPORTS) &&
            image->lost_wall_ms >= 0 && table_wall_is_sound(image->lost_wall_ms) &&
            image->orphan_index <= LIMIT_NUMBER_MAX && table->fleet.lists.count < LIMIT_AGENTS &&
            table->fleet.listings.count + n_jobs <= LIMIT_LISTED_JOBS &&
@@ -200,23 +198,16 @@ static bool load_list(struct lock_table *table, const struct job_list_image *ima
 
 static bool load_agent(struct lock_table *table, const struct agent_image *image)
 {
-    const struct agent_report report = agent_report_of(image);
-    return agent_is_sound(image) &&
-           (!agent_report_has_details(&report) || table->numbers.rules_version >= RULES_VERSION_REPORTS) &&
-           (image->rejection_kind == REJECTION_UNSTATED || table->numbers.rules_version >= RULES_VERSION_CAUSES) &&
-           (image->clock_error_ms == 0 || table->numbers.rules_version >= RULES_VERSION_START_WINDOW) &&
-           (!agent_report_has_host_facts(&report) || table->numbers.rules_version >= RULES_VERSION_HOST_FACTS) &&
-           (!slice_is_present(report.rejection_prefixes) ||
-            table->numbers.rules_version >= RULES_VERSION_REJECTION_PREFIXES) &&
-           table->fleet.agents.count < LIMIT_AGENTS && agents_count_of(table, image->host) < LIMIT_HOST_AGENTS &&
+    return agent_is_sound(image) && table->fleet.agents.count < LIMIT_AGENTS &&
+           agents_count_of(table, image->host) < LIMIT_HOST_AGENTS &&
            agents_find(table, image->host, image->name) == NULL && job_lists_find(table, image->jobs_hash) != NULL &&
            table_has_room_for(table, agent_count_bytes(image)) && agents_load(table, image) != NULL;
 }
 
 static bool load_node(struct lock_table *table, const struct node_image *image)
 {
-    bool is_valid = table->numbers.rules_version >= RULES_VERSION_HOST_FACTS && node_image_is_sound(image) &&
-                    table->fleet.nodes.n < LIMIT_MEMBERS && nodes_find(table, image->name) == NULL &&
+    bool is_valid = node_image_is_sound(image) && table->fleet.nodes.n < LIMIT_MEMBERS &&
+                    nodes_find(table, image->name) == NULL &&
                     (!slice_is_present(image->host) || agents_count_of(table, image->host) > 0);
     if (is_valid) {
         nodes_put(table, image);
@@ -226,15 +217,13 @@ static bool load_node(struct lock_table *table, const struct node_image *image)
 
 enum error lock_table_load_fleet_item(struct lock_table *table, const struct fleet_item *item)
 {
-    bool is_loaded = table->numbers.rules_version >= RULES_VERSION_FLEET &&
-                     ((item->kind == FLEET_DRAIN && load_drain(table, &item->drain)) ||
-                      (item->kind == FLEET_JOB_LIST && load_list(table, &item->list)) ||
-                      (item->kind == FLEET_AGENT && load_agent(table, &item->agent)) ||
-                      (item->kind == FLEET_NODE && load_node(table, &item->node)) ||
-                      (item->kind == FLEET_REMOVAL && removals_load(table, &item->removal)) ||
-                      (item->kind == FLEET_PLANNED_PAUSE && planned_pauses_load(table, &item->pause)) ||
-                      (item->kind == FLEET_ACTION && table->numbers.rules_version >= RULES_VERSION_ACTIONS &&
-                       actions_load(table, &item->action)));
+    bool is_loaded = (item->kind == FLEET_DRAIN && load_drain(table, &item->drain)) ||
+                     (item->kind == FLEET_JOB_LIST && load_list(table, &item->list)) ||
+                     (item->kind == FLEET_AGENT && load_agent(table, &item->agent)) ||
+                     (item->kind == FLEET_NODE && load_node(table, &item->node)) ||
+                     (item->kind == FLEET_REMOVAL && removals_load(table, &item->removal)) ||
+                     (item->kind == FLEET_PLANNED_PAUSE && planned_pauses_load(table, &item->pause)) ||
+                     (item->kind == FLEET_ACTION && actions_load(table, &item->action));
     return is_loaded ? ERROR_NONE : ERROR_CORRUPT;
 }
 

@@ -451,7 +451,6 @@ uint64_t freezes_check(const struct lock_table *table)
     ordered_check(&freezes->by_deadline);
     ordered_check(&freezes->by_wall_end);
     CHECK(freezes->by_scope.count == freezes->by_deadline.count && freezes->by_scope.count <= LIMIT_FREEZES);
-    CHECK(freezes->by_scope.count == 0 || table->numbers.rules_version >= RULES_VERSION_GROUPS);
     uint64_t bytes = 0;
     uint64_t n_wall_ends = 0;
     uint64_t address;

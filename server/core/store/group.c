@@ -11,7 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/model/feature_version.h"
 #include "core/store/index.h"
 #include "core/store/paging.h"
 #include "core/store/pools.h"
@@ -450,7 +449,6 @@ uint64_t groups_check(const struct lock_table *table)
     ordered_check(&groups->by_name);
     ordered_check(&groups->grants);
     CHECK(groups->by_name.count <= LIMIT_GROUPS);
-    CHECK(groups->by_name.count == 0 || table->numbers.rules_version >= RULES_VERSION_GROUPS);
     size_t n_uses = collect_policies(table, uses);
     uint64_t held = 0;
     uint64_t bytes = 0;

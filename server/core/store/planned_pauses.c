@@ -1,7 +1,6 @@
 /* Stores the planned pauses, and creates a freeze when one begins (see planned_pauses.h). */
 #include "core/store/planned_pauses.h"
 
-#include "core/model/feature_version.h"
 #include "core/model/wall_end.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
@@ -380,8 +379,7 @@ size_t planned_pauses_list(const struct lock_table *table, struct slice schedule
 
 bool planned_pauses_load(struct lock_table *table, const struct planned_pause *pause)
 {
-    bool is_valid = table->numbers.rules_version >= RULES_VERSION_PLANNED_PAUSES &&
-                    planned_pauses_find(table, pause->scope, pause->start_s) == NULL && has_room_for(table, pause);
+    bool is_valid = planned_pauses_find(table, pause->scope, pause->start_s) == NULL && has_room_for(table, pause);
     if (is_valid) {
         (void)store(table, pause);
     }

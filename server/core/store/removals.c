@@ -1,6 +1,5 @@
 #include "core/store/removals.h"
 
-#include "core/model/feature_version.h"
 #include "core/store/slab.h"
 #include "core/store/view.h"
 
@@ -85,8 +84,7 @@ void removals_put(struct lock_table *table, const struct removal_image *image)
 bool removals_load(struct lock_table *table, const struct removal_image *image)
 {
     uint64_t address;
-    bool is_valid = table->numbers.rules_version >= RULES_VERSION_REMOVALS && table_wall_is_sound(image->wall_ms) &&
-                    table->fleet.removals.count < LIMIT_REMOVALS &&
+    bool is_valid = table_wall_is_sound(image->wall_ms) && table->fleet.removals.count < LIMIT_REMOVALS &&
                     !ordered_find(&table->fleet.removals_by_job, image, &address);
     if (is_valid) {
         removals_put(table, image);

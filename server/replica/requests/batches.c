@@ -121,6 +121,11 @@ static bool pack_own(struct replica *replica, struct packing *packing)
     if (operation == NULL) {
         return false;
     }
+    if (!feature_version_allows(replica, &operation->command)) {
+        chain_remove(&operation->link);
+        operation_refuse(replica, operation, OPERATION_NOT_READY);
+        return true;
+    }
     if (unchanged_answer(replica, packing->stamp.wall, &operation->command, &outcome)) {
         chain_remove(&operation->link);
         operation_answer(replica, operation, OPERATION_APPLIED, &outcome);
@@ -141,7 +146,7 @@ static bool pack_waiter(struct replica *replica, struct packing *packing, struct
     }
     struct waiter *waiter = OWNER_OF(called->first, struct waiter, turn);
     const struct command command = {.kind = COMMAND_ACQUIRE, .acquire = waiter->command};
-    if (!feature_version_allows(replica, &command)) { /* waiters skip the queues in which other commands are checked */
+    if (!feature_version_allows(replica, &command)) {
         wait_ops_answer(replica, waiter, OPERATION_NOT_READY, NULL);
         return true;
     }
@@ -230,6 +235,8 @@ static void batch_answer(struct replica *replica, struct batch *batch, enum oper
     }
 }
 
+/* The entry names at least RULES_VERSION_FLOOR, because rules_version_needed doesn't tell lower versions apart. A node
+ * of release 1.2.0 does, and exits on an entry that names less than its commands need. */
 static struct raft_buffer encode_entry(struct replica *replica, const struct batch *batch,
                                        const struct entry_commands *commands, struct stamp stamp)
 {
@@ -241,7 +248,7 @@ static struct raft_buffer encode_entry(struct replica *replica, const struct bat
         .wall_ms = stamp.wall.ms,
         .wall_is_agreed = stamp.wall.is_agreed,
         .no_growth = !figures.reserve_ok,
-        .rules_version = commands->rules_version,
+        .rules_version = RULES_VERSION_FLOOR,
     };
     replica->clock.told_reserve = figures.reserve_ok;
     replica->clock.told_agreed = entry.wall_is_agreed;

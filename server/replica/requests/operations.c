@@ -3,9 +3,9 @@
  * leader (forward.c). An acquire with a wait goes through the leader's wait queue first (wait_ops.c). Every path ends
  * in `operation_answer`, which calls the operation's `done`.
  *
- * A command that needs a newer feature version than the cluster's is refused here, before it is proposed or forwarded.
- * The leader checks forwarded commands again. While this node's table is below RULES_VERSION_FLOOR, operations stay
- * queued as they do without a leader. */
+ * A command that needs a newer feature version than the cluster's is refused at the last moment: by a follower before
+ * it forwards the queue, and by the leader as it packs the command. While this node's table is below
+ * RULES_VERSION_FLOOR, operations stay queued as they do without a leader. */
 #include "replica/requests/operations.h"
 
 #include <stdlib.h>
@@ -138,22 +138,19 @@ static bool leader_checks_version(struct replica *replica, const struct operatio
     if (!operation->waits_for_leader) {
         return false;
     }
-    if (replica->raft.state == RAFT_LEADER) {
-        return !replica->clock.ready; /* a new leader proposes no operation until its table is current */
-    }
     const struct member *leader = replica_leader(replica);
     return leader == NULL || !member_reachable(leader) ||
            leader->rules_newest >= rules_version_needed(&operation->command);
 }
 
-/* Refuses the queued operations whose command needs a newer feature version than the cluster's. */
+/* On a follower, refuses the queued operations whose command needs a newer feature version than the cluster's. */
 static void refuse_newer(struct replica *replica)
 {
     struct operations *operations = replica->operations;
     if (!replica_running(replica) || !feature_version_may_serve(replica)) {
         return; /* no operation leaves the queue yet */
     }
-    if (feature_version_in_force(replica) == rules_version_newest()) {
+    if (replica->raft.state == RAFT_LEADER || feature_version_in_force(replica) == rules_version_newest()) {
         return;
     }
     for (struct operation *operation = operation_of(operations->queued.first), *next; operation != NULL;
@@ -171,10 +168,10 @@ void operations_turn(struct replica *replica)
     batches_free_retired(replica);
     answer_refused(replica);
     refusals_answer_confirmed(replica);
-    refuse_newer(replica); /* after the responses above, whose callbacks may submit operations */
     wait_ops_turn(replica);
     batches_turn(replica);
     refusals_request_round(replica);
+    refuse_newer(replica); /* after all responses above, whose callbacks may submit operations */
     forward_send(replica);
     outbox_flush_all(replica);
 }

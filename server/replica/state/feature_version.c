@@ -42,7 +42,7 @@ bool feature_version_fits(const struct lock_table *table, const struct entry *en
     struct lock_table_counts counts;
     lock_table_count(table, &counts);
     uint32_t in_force = counts.rules_version;
-    for (size_t i = 0; i < entry->n_commands && in_force < entry->rules_version; i++) {
+    for (size_t i = 0; i < entry->n_commands && in_force < rules_version_newest(); i++) {
         uint32_t needed = rules_version_needed(&entry->commands[i]);
         if (entry->commands[i].kind == COMMAND_RULES) {
             in_force = needed > in_force ? needed : in_force;

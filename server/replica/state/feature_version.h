@@ -10,7 +10,7 @@
 uint32_t feature_version_in_force(const struct replica *replica);
 /* True if the table is loaded and has reached RULES_VERSION_FLOOR. Until then, the node is not ready, and sends no
  * request to the leader. A table is below the floor while the node replays an old or new log from its start, and under
- * a leader of release 1.1.0 that still waits for a member before it raises the version. */
+ * a leader of release 1.2.0 that still waits for a member before it raises the version. */
 bool feature_version_may_serve(const struct replica *replica);
 /* True if the version in force supports the command. The table must be loaded. */
 bool feature_version_allows(const struct replica *replica, const struct command *command);

@@ -185,7 +185,7 @@ static void refresh_firing(struct replica *replica, struct replica_wall_time now
         }
     }
     facts->stray_s = facts->hash != 0 && facts->gap.hash == facts->hash ? facts->own.instant_s : 0;
-    if (facts->hash == 0 || feature_version_in_force(replica) < RULES_VERSION_SIDES) {
+    if (facts->hash == 0) {
         facts->own = (struct own_firing){0};
         facts->gap = (struct firing_gap){0};
     }

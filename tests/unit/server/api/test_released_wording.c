@@ -1,4 +1,4 @@
-/* Words that `baton` and libbaton of release 1.1.0 search for in a sentence. They must stay while that release is
+/* Words that `baton` and libbaton of release 1.2.0 search for in a sentence. They must stay while that release is
  * supported, so a failure here is never fixed by changing the test. */
 #include <string.h>
 

@@ -31,10 +31,10 @@ static const struct command commands[] = {
 };
 #define N_COMMANDS (sizeof commands / sizeof commands[0])
 
-static void the_commands_keep_their_bytes_and_need_rules_6(void **state)
+static void the_commands_keep_their_bytes(void **state)
 {
     struct fixture *f = *state;
-    struct entry entry = {.rules_version = RULES_VERSION_ACTIONS, .commands = commands, .n_commands = N_COMMANDS};
+    struct entry entry = {.rules_version = 6, .commands = commands, .n_commands = N_COMMANDS};
     entry_encode(&entry, &f->body);
     assert_golden("entry_actions", buffer_slice(&f->body));
     assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
@@ -45,7 +45,6 @@ static void the_commands_keep_their_bytes_and_need_rules_6(void **state)
         assert_slice_equal(copy.origin.actor, commands[i].origin.actor);
         assert_slice_equal(copy.origin.reason, commands[i].origin.reason);
         assert_slice_equal(copy.origin.token_name, commands[i].origin.token_name);
-        assert_int_equal(rules_version_needed(&copy), RULES_VERSION_ACTIONS);
     }
 }
 
@@ -71,7 +70,7 @@ static void a_snapshot_keeps_actions_and_acks(void **state)
     const struct apply_context context = {.index = 3, .now_ms = 1000, .wall_ms = 1767225600000};
     struct outcome outcome;
     lock_table_advance(table, &context);
-    lock_table_apply(table, &context, &(struct command){COMMAND_RULES, .rules = {RULES_VERSION_ACTIONS}}, &outcome);
+    lock_table_apply(table, &context, &(struct command){COMMAND_RULES, .rules = {6}}, &outcome);
     for (size_t i = 0; i < N_COMMANDS; i++) {
         lock_table_apply(table, &context, &commands[i], &outcome);
     }
@@ -97,8 +96,7 @@ static void a_snapshot_keeps_actions_and_acks(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(the_commands_keep_their_bytes_and_need_rules_6, fixture_setup,
-                                        fixture_teardown),
+        cmocka_unit_test_setup_teardown(the_commands_keep_their_bytes, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(the_causes_of_an_ack_are_bounded, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_snapshot_keeps_actions_and_acks, fixture_setup, fixture_teardown),
     };

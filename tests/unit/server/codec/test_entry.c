@@ -429,18 +429,11 @@ static void a_command_that_raises_the_rules_beyond_this_build_is_another_version
 static void an_entrys_feature_version_covers_its_commands(void **state)
 {
     struct fixture *f = *state;
-    for (size_t i = 0; i < f->sample.n_commands; i++) {
-        uint32_t needed = rules_version_needed(&f->sample.commands[i]);
-        struct entry entry = {.rules_version = needed, .commands = &f->sample.commands[i], .n_commands = 1};
-        assert_uint_in_range(needed, 1, rules_version_newest());
-        buffer_clear(&f->bytes);
-        entry_encode(&entry, &f->bytes);
-        assert_int_equal(decode(buffer_slice(&f->bytes), &f->arena, &f->entry), ERROR_NONE);
-        bytes_put_u32(f->bytes.base + 12, needed - 1);
-        assert_int_equal(decode(buffer_slice(&f->bytes), &f->arena, &f->entry), ERROR_INVALID);
-        entry.rules_version--;
-        assert_true(aborts(encode_entry, &entry));
-    }
+    const struct command raise = {.kind = COMMAND_RULES, .rules = {.version = rules_version_newest()}};
+    buffer_clear(&f->bytes);
+    entry_encode(&(struct entry){.rules_version = RULES_VERSION_FLOOR, .commands = &raise, .n_commands = 1}, &f->bytes);
+    assert_int_equal(decode(buffer_slice(&f->bytes), &f->arena, &f->entry), ERROR_NONE);
+    assert_int_equal(f->entry.rules_version, rules_version_newest());
 }
 
 static void garbage_is_invalid_and_not_another_version(void **state)

@@ -80,19 +80,16 @@ static void a_tick_has_a_bounded_number_of_instants(void **state)
     assert_false(fixture_command_is_taken(f, command));
 }
 
-/* The command comes back from an entry of that feature version, and is refused in an entry of the one before. */
-static void expect_needs_rules(struct fixture *f, const struct command *command, uint32_t version)
+static void expect_survives_the_log(struct fixture *f, const struct command *command)
 {
     struct entry entry;
     buffer_clear(&f->body);
-    entry_encode(&(struct entry){.rules_version = version, .commands = command, .n_commands = 1}, &f->body);
+    entry_encode(&(struct entry){.commands = command, .n_commands = 1}, &f->body);
     assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
     assert_command_equal(&entry.commands[0], command);
-    bytes_put_u32(f->body.base + 12, version - 1);
-    assert_int_not_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
 }
 
-static void local_times_need_rules_5(void **state)
+static void local_times_survive_the_log(void **state)
 {
     struct fixture *f = *state;
     static const int64_t locals_s[] = {1803873600, 1803873660};
@@ -100,18 +97,18 @@ static void local_times_need_rules_5(void **state)
     commands[0].tick.locals_s = locals_s;
     commands[1].acquire.facts.local_s = locals_s[0];
     for (size_t i = 0; i < 2; i++) {
-        expect_needs_rules(f, &commands[i], 5);
+        expect_survives_the_log(f, &commands[i]);
     }
 }
 
-static void own_firings_and_gaps_need_rules_12(void **state)
+static void own_firings_and_gaps_survive_the_log(void **state)
 {
     struct fixture *f = *state;
     struct command commands[] = {sample_of(f, COMMAND_ACQUIRE), sample_of(f, COMMAND_ACQUIRE)};
     commands[0].acquire.facts.own = (struct own_firing){0, 1803873600, FIRING_NEVER_S};
     commands[1].acquire.facts.gap = (struct firing_gap){UINT64_MAX, 0, 1803873600, FIRING_NEVER_S};
     for (size_t i = 0; i < 2; i++) {
-        expect_needs_rules(f, &commands[i], 12);
+        expect_survives_the_log(f, &commands[i]);
     }
     commands[0].acquire.facts.own.previous_s = INT64_MIN;
     assert_false(fixture_command_is_taken(f, commands[0]));
@@ -168,18 +165,6 @@ static void facts_without_a_hash_leave_no_bytes(void **state)
     assert_slice_equal(buffer_slice(&plain.bytes), buffer_slice(&stale.bytes));
     buffer_close(&plain.bytes);
     buffer_close(&stale.bytes);
-}
-
-static void an_agreed_wall_clock_needs_rules_4(void **state)
-{
-    struct fixture *f = *state;
-    struct entry entry;
-    entry_encode(&(struct entry){.rules_version = 1, .wall_is_agreed = true}, &f->body);
-    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
-    assert_true(entry.wall_is_agreed);
-    assert_int_equal(entry.rules_version, 4);
-    bytes_put_u32(f->body.base + 12, 3);
-    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_INVALID);
 }
 
 static void only_a_timetable_that_can_be_rendered_is_sent(void **state)
@@ -279,12 +264,11 @@ int main(void)
         TEST(a_definition_out_of_range_does_not_stop_its_acquire),
         TEST(an_acquire_does_not_contradict_itself),
         TEST(a_tick_has_a_bounded_number_of_instants),
-        TEST(local_times_need_rules_5),
-        TEST(own_firings_and_gaps_need_rules_12),
+        TEST(local_times_survive_the_log),
+        TEST(own_firings_and_gaps_survive_the_log),
         TEST(a_frame_has_a_bounded_number_of_zones),
         TEST(a_report_has_a_bounded_message_and_a_reason_of_failure),
         TEST(facts_without_a_hash_leave_no_bytes),
-        TEST(an_agreed_wall_clock_needs_rules_4),
         TEST(only_a_timetable_that_can_be_rendered_is_sent),
         TEST(hostile_notes_are_refused),
         TEST(lists_of_a_timetable_are_bounded),

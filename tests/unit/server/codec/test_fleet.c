@@ -48,7 +48,7 @@ static const struct command commands[] = {
 };
 #define N_COMMANDS (sizeof commands / sizeof commands[0])
 
-static void the_commands_keep_their_bytes_and_need_rules_5(void **state)
+static void the_commands_keep_their_bytes(void **state)
 {
     struct fixture *f = *state;
     struct entry entry = {.rules_version = RULES_VERSION_FLEET, .commands = commands, .n_commands = N_COMMANDS};
@@ -60,12 +60,9 @@ static void the_commands_keep_their_bytes_and_need_rules_5(void **state)
     entry_encode(&entry, &again);
     assert_slice_equal(buffer_slice(&again), buffer_slice(&f->body));
     buffer_close(&again);
-    for (size_t i = 0; i < N_COMMANDS; i++) {
-        assert_true(commands[i].kind == COMMAND_ACQUIRE || rules_version_needed(&commands[i]) == RULES_VERSION_FLEET);
-    }
 }
 
-static void the_details_of_a_report_keep_their_bytes_and_need_rules_6(void **state)
+static void the_details_of_a_report_keep_their_bytes(void **state)
 {
     struct fixture *f = *state;
     struct command newer[] = {commands[1], commands[3]};
@@ -74,16 +71,14 @@ static void the_details_of_a_report_keep_their_bytes_and_need_rules_6(void **sta
     newer[0].heartbeat.report.instance = 7;
     newer[0].heartbeat.is_displaced = newer[0].heartbeat.keeps_report = true;
     newer[1].put_timetable.declaration.has_expected_every = true;
-    struct entry entry = {.rules_version = RULES_VERSION_REPORTS, .commands = newer, .n_commands = 2};
+    struct entry entry = {.rules_version = 6, .commands = newer, .n_commands = 2};
     entry_encode(&entry, &f->body);
     assert_golden("entry_reports", buffer_slice(&f->body));
     assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
     assert_slice_equal(entry.commands[0].heartbeat.report.definitions, slice_of("0123abcd"));
-    assert_int_equal(rules_version_needed(&entry.commands[0]), RULES_VERSION_REPORTS);
-    assert_int_equal(rules_version_needed(&entry.commands[1]), RULES_VERSION_REPORTS);
 }
 
-static void causes_keep_their_bytes_and_need_rules_7(void **state)
+static void causes_keep_their_bytes(void **state)
 {
     struct fixture *f = *state;
     struct command newer[] = {commands[1],
@@ -98,35 +93,30 @@ static void causes_keep_their_bytes_and_need_rules_7(void **state)
     entry_encode(&entry, &f->body);
     assert_golden("entry_causes", buffer_slice(&f->body));
     assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
-    assert_int_equal(rules_version_needed(&entry.commands[0]), RULES_VERSION_CAUSES);
-    assert_int_equal(rules_version_needed(&entry.commands[1]), RULES_VERSION_CAUSES);
 }
 
-static void host_facts_keep_their_bytes_and_need_rules_7(void **state)
+static void host_facts_keep_their_bytes(void **state)
 {
     struct fixture *f = *state;
     struct command newer[] = {commands[1], {COMMAND_PUT_NODE, .put_node = {TEXT("n1"), TEXT("boot")}}};
     newer[0].heartbeat.report.boot_id = slice_of("boot");
     newer[0].heartbeat.report.warnings = slice_of("db.a no program\n");
-    struct entry entry = {.rules_version = RULES_VERSION_HOST_FACTS, .commands = newer, .n_commands = 2};
+    struct entry entry = {.rules_version = 7, .commands = newer, .n_commands = 2};
     entry_encode(&entry, &f->body);
     assert_golden("entry_host_facts", buffer_slice(&f->body));
     assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
-    assert_int_equal(rules_version_needed(&entry.commands[0]), RULES_VERSION_HOST_FACTS);
-    assert_int_equal(rules_version_needed(&entry.commands[1]), RULES_VERSION_HOST_FACTS);
 }
 
-static void the_prefixes_of_a_rejection_survive_the_log_and_need_rules_8(void **state)
+static void the_prefixes_of_a_rejection_survive_the_log(void **state)
 {
     struct fixture *f = *state;
     struct command newer = commands[1];
     newer.heartbeat.report.rejection = slice_of("a.yaml:1: invalid YAML");
     newer.heartbeat.report.rejection_prefixes = slice_of("db.*web.*");
-    struct entry entry = {.rules_version = RULES_VERSION_REJECTION_PREFIXES, .commands = &newer, .n_commands = 1};
+    struct entry entry = {.rules_version = 8, .commands = &newer, .n_commands = 1};
     entry_encode(&entry, &f->body);
     assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
     assert_true(slice_equal(entry.commands[0].heartbeat.report.rejection_prefixes, slice_of("db.*web.*")));
-    assert_int_equal(rules_version_needed(&entry.commands[0]), RULES_VERSION_REJECTION_PREFIXES);
 }
 
 static struct lock_table *table_of_commands(void)
@@ -221,14 +211,11 @@ static void a_health_report_is_bounded(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(the_commands_keep_their_bytes_and_need_rules_5, fixture_setup,
-                                        fixture_teardown),
-        cmocka_unit_test_setup_teardown(the_details_of_a_report_keep_their_bytes_and_need_rules_6, fixture_setup,
-                                        fixture_teardown),
-        cmocka_unit_test_setup_teardown(causes_keep_their_bytes_and_need_rules_7, fixture_setup, fixture_teardown),
-        cmocka_unit_test_setup_teardown(host_facts_keep_their_bytes_and_need_rules_7, fixture_setup, fixture_teardown),
-        cmocka_unit_test_setup_teardown(the_prefixes_of_a_rejection_survive_the_log_and_need_rules_8, fixture_setup,
-                                        fixture_teardown),
+        cmocka_unit_test_setup_teardown(the_commands_keep_their_bytes, fixture_setup, fixture_teardown),
+        cmocka_unit_test_setup_teardown(the_details_of_a_report_keep_their_bytes, fixture_setup, fixture_teardown),
+        cmocka_unit_test_setup_teardown(causes_keep_their_bytes, fixture_setup, fixture_teardown),
+        cmocka_unit_test_setup_teardown(host_facts_keep_their_bytes, fixture_setup, fixture_teardown),
+        cmocka_unit_test_setup_teardown(the_prefixes_of_a_rejection_survive_the_log, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_snapshot_keeps_all_of_it, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_frame_has_a_bounded_number_of_agents, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_health_report_is_bounded, fixture_setup, fixture_teardown),

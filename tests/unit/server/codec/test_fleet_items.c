@@ -37,7 +37,6 @@ static void the_newest_removals_are_kept_and_survive_a_snapshot(void **state)
     const struct removal_image second = {slice_of("job1"), slice_of("web-1"), context.wall_ms};
     struct outcome outcome;
     lock_table_advance(table, &context);
-    assert_false(removals_load(table, &second)); /* refused: the feature version is too old */
     lock_table_apply(table, &context, &(struct command){COMMAND_RULES, .rules = {RULES_VERSION_REMOVALS}}, &outcome);
     for (unsigned i = 0; i <= LIMIT_REMOVALS; i++) {
         char job[16];
@@ -64,8 +63,7 @@ static void planned_pauses_and_their_actions_survive_a_snapshot(void **state)
                            .origin.actor = slice_of("ops")};
     struct outcome outcome;
     lock_table_advance(table, &context);
-    lock_table_apply(table, &context, &(struct command){COMMAND_RULES, .rules = {RULES_VERSION_PLANNED_PAUSES}},
-                     &outcome);
+    lock_table_apply(table, &context, &(struct command){COMMAND_RULES, .rules = {7}}, &outcome);
     context.index++;
     lock_table_advance(table, &context);
     lock_table_apply(table, &context, &plan, &outcome); /* it begins at once */

@@ -121,8 +121,7 @@ static const struct script scripts[] = {
     {RULES_VERSION_PLANNED_EXPIRY, script_commands, sizeof script_commands / sizeof script_commands[0], "entry_scripts",
      "chunks_scripts"},
     {RULES_VERSION_SIDES, side_commands, sizeof side_commands / sizeof side_commands[0], "entry_sides", "chunks_sides"},
-    {RULES_VERSION_SEEN_TRIGGERS, seen_commands, sizeof seen_commands / sizeof seen_commands[0], "entry_seen",
-     "chunks_seen"},
+    {12, seen_commands, sizeof seen_commands / sizeof seen_commands[0], "entry_seen", "chunks_seen"},
 };
 #define N_SCRIPTS (sizeof scripts / sizeof scripts[0])
 

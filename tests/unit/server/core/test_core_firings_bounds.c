@@ -146,7 +146,6 @@ static void sided_specimen_open(struct specimen *specimen)
 }
 
 #define UNSOUND_SIDES(X)                                                                                               \
-    X(sides_too_early, specimen->numbers.rules_version = RULES_VERSION_SIDES - 1)                                      \
     X(too_many_sides, TIMETABLE.n_sides = LIMIT_SIDES + 1)                                                             \
     X(side_without_attempts, sides[1].definition.max_attempts = 0)                                                     \
     X(side_without_holder, sides[1].holder = NOTHING)                                                                  \
@@ -183,35 +182,6 @@ static void only_sound_sides_are_loaded(void **state)
     expect_sound(sided_specimen_open, sound, COUNT(sound));
 }
 
-static void old_specimen_open(struct specimen *specimen)
-{
-    *specimen = (struct specimen){0};
-    fixture_open(&specimen->f);
-    (void)fixture_run(&specimen->f, "x", RUN_FAILED);
-    specimen_take(specimen);
-}
-
-#define TOO_NEW(X)                                                                                                     \
-    X(old_timetable, (image->has_timetable = true, image->forget_ms = 0))                                              \
-    X(old_ledger, (image->firings = records, image->n_firings = 1))                                                    \
-    X(old_unconfirmed_run, runs[0].is_unconfirmed = true)                                                              \
-    X(old_named_run, runs[0].is_named = true)                                                                          \
-    X(old_report, runs[0].report.has_exit_code = true)                                                                 \
-    X(old_exit_code, runs[0].report.exit_code = 1)                                                                     \
-    X(old_ended_run, runs[0].outcome = RUN_ENDED)                                                                      \
-    X(old_late_end, runs[0].late_outcome = RUN_ENDED)                                                                  \
-    X(old_agreement, specimen->numbers.wall_is_agreed = true)                                                          \
-    X(old_anchor, DOWNTIME.has_anchor = true)                                                                          \
-    X(old_new_leader, DOWNTIME.has_new_leader = true)
-TOO_NEW(CHANGE_DEFINE)
-
-static void an_older_feature_version_refuses_the_newer_state(void **state)
-{
-    (void)state;
-    static const struct change changes[] = {TOO_NEW(CHANGE_ROW)};
-    expect_hostile(old_specimen_open, changes, COUNT(changes));
-}
-
 static void endless_specimen_open(struct specimen *specimen)
 {
     const struct command command = {
@@ -239,20 +209,6 @@ static void a_grant_without_a_deadline_has_no_other_terms(void **state)
     (void)state;
     static const struct change changes[] = {NOT_ENDLESS(CHANGE_ROW)};
     expect_hostile(endless_specimen_open, changes, COUNT(changes));
-}
-
-static void a_grant_without_a_deadline_needs_feature_version_3(void **state)
-{
-    (void)state;
-    static struct specimen specimen;
-    struct digest128 digest;
-    endless_specimen_open(&specimen);
-    specimen.runs[0].is_scripted = false;
-    specimen.numbers.rules_version = RULES_VERSION_ENDLESS;
-    assert_int_equal(specimen_load(&specimen, &digest), ERROR_NONE);
-    specimen.numbers.rules_version--;
-    assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
-    specimen_close(&specimen);
 }
 
 /* ---- commands ---- */
@@ -590,14 +546,12 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(images_out_of_bounds_are_refused),
         cmocka_unit_test(only_sound_sides_are_loaded),
-        cmocka_unit_test(an_older_feature_version_refuses_the_newer_state),
         cmocka_unit_test(a_declaration_out_of_bounds_names_the_field),
         cmocka_unit_test(a_trigger_out_of_bounds_is_refused),
         cmocka_unit_test(an_acquire_with_contradictory_fields_is_refused),
         cmocka_unit_test(an_acquire_cannot_declare_as_an_admin),
         cmocka_unit_test(a_lock_token_changes_timetables_but_not_as_an_admin),
         cmocka_unit_test(a_grant_without_a_deadline_has_no_other_terms),
-        cmocka_unit_test(a_grant_without_a_deadline_needs_feature_version_3),
         cmocka_unit_test(only_the_exact_name_of_a_trigger_runs_it),
         cmocka_unit_test(a_gap_has_no_more_firings_than_seconds),
         cmocka_unit_test(a_token_that_needs_a_policy_declares_only_under_one),

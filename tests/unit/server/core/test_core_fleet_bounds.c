@@ -279,15 +279,6 @@ static void the_outcome_of_another_command_is_no_answer(void **state)
     assert_false(outcome_answers(&(struct outcome){.has_freeze = true}, &command));
 }
 
-static void a_timetable_that_does_not_repeat_needs_feature_version_5(void **state)
-{
-    (void)state;
-    command = (struct command){COMMAND_PUT_TIMETABLE, .put_timetable.declaration.definition.cron = TEXT("@manual")};
-    assert_int_equal(rules_version_needed(&command), RULES_VERSION_ROLLING);
-    command.put_timetable.declaration.definition.cron = TEXT("@at 2030-01-01T00:00:00Z");
-    assert_int_equal(rules_version_needed(&command), RULES_VERSION_ROLLING);
-}
-
 static void unknown_names_are_not_parsed(void **state)
 {
     (void)state;
@@ -325,17 +316,6 @@ static void a_transfer_names_its_target(void **state)
     command = (struct command){COMMAND_TRANSFER, .transfer = {TEXT("n2"), {.id = 2}}};
     expect_text(fixture_apply(&f, &command)->member.name, "n2");
     fixture_close(&f);
-}
-
-static void the_flags_of_a_heartbeat_need_feature_version_6(void **state)
-{
-    (void)state;
-    (void)heartbeat();
-    assert_int_equal(rules_version_needed(&command), RULES_VERSION_FLEET);
-    heartbeat()->is_displaced = true;
-    assert_int_equal(rules_version_needed(&command), RULES_VERSION_REPORTS);
-    heartbeat()->keeps_report = true;
-    assert_int_equal(rules_version_needed(&command), RULES_VERSION_REPORTS);
 }
 
 static void a_notifier_cannot_take_the_name_of_a_member_that_has_never_run(void **state)
@@ -392,12 +372,10 @@ int main(void)
         cmocka_unit_test(a_stop_needs_room_and_a_token_only_for_firings_that_have_not_run),
         cmocka_unit_test(a_heartbeat_stays_within_its_permit),
         cmocka_unit_test(the_outcome_of_another_command_is_no_answer),
-        cmocka_unit_test(a_timetable_that_does_not_repeat_needs_feature_version_5),
         cmocka_unit_test(unknown_names_are_not_parsed),
         cmocka_unit_test(an_acquire_is_granted_without_its_overlong_source),
         cmocka_unit_test(a_full_group_and_a_pause_can_be_waited_out),
         cmocka_unit_test(a_transfer_names_its_target),
-        cmocka_unit_test(the_flags_of_a_heartbeat_need_feature_version_6),
         cmocka_unit_test(a_notifier_cannot_take_the_name_of_a_member_that_has_never_run),
         cmocka_unit_test(a_notifier_stores_no_state_once_its_name_has_a_timetable),
         cmocka_unit_test(a_heartbeat_with_a_truncated_definition_is_refused),

@@ -150,15 +150,6 @@ static void a_grant_that_has_lapsed_cannot_be_returned(void **state)
     fixture_close(&f);
 }
 
-static void only_version_6_applies_a_return(void **state)
-{
-    (void)state;
-    const struct command command = {
-        COMMAND_RELEASE,
-        .release = {.has_outcome = true, .outcome = RUN_ABANDONED, .report.failure = FIRING_REASON_RETURNED}};
-    assert_int_equal(rules_version_needed(&command), 6);
-}
-
 /* Cluster time stands still without a leader, and the wall clock goes on. */
 static void an_outage_after_the_grant_is_the_reason_if_it_outlasts_the_window(void **state)
 {
@@ -425,7 +416,6 @@ int main(void)
         cmocka_unit_test(only_a_report_replaces_a_pending_reason),
         cmocka_unit_test(a_returned_grant_leaves_the_reason_as_it_was),
         cmocka_unit_test(a_grant_that_has_lapsed_cannot_be_returned),
-        cmocka_unit_test(only_version_6_applies_a_return),
         cmocka_unit_test(an_outage_after_the_grant_is_the_reason_if_it_outlasts_the_window),
         cmocka_unit_test(a_refusal_after_the_window_is_no_reason),
         cmocka_unit_test(under_version_4_every_abandoned_grant_is_could_not_start),

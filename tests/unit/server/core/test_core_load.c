@@ -164,7 +164,6 @@ static void idle_specimen_open(struct specimen *specimen)
     X(running_and_ended, runs[3].outcome = RUN_RUNNING)                                                                \
     X(late_outcome_unknown, runs[LAST_RUN - 1].late_outcome = 77)                                                      \
     X(late_outcome_below_none, runs[LAST_RUN - 1].late_outcome = -2)                                                   \
-    X(late_failure_of_an_expired_run, runs[LAST_RUN - 1].late_outcome = RUN_FAILED)                                    \
     X(late_expiry, runs[LAST_RUN - 1].late_outcome = RUN_EXPIRED)                                                      \
     X(late_outcome_of_a_released_run, runs[3].late_outcome = RUN_SUCCEEDED)                                            \
     X(occurrence_absent, occurrences[3].name = NOTHING)                                                                \
@@ -185,7 +184,6 @@ static void idle_specimen_open(struct specimen *specimen)
       (occurrences[LAST_OCCURRENCE - 1].succeeded = false, occurrences[LAST_OCCURRENCE - 1].attempts = 0))             \
     X(attempts_over_all_tokens, occurrences[3].attempts = (uint32_t)specimen->numbers.next_token)                      \
     X(attempt_over_all_tokens, runs[3].attempt = (uint32_t)specimen->numbers.next_token)                               \
-    X(live_and_succeeded, occurrences[LAST_OCCURRENCE].succeeded = true)                                               \
     X(live_with_another_name, runs[LAST_RUN].occurrence = TEXT("other"))                                               \
     X(live_with_another_run, occurrences[LAST_OCCURRENCE].run_token--)                                                 \
     X(occurrence_of_a_future_run, occurrences[3].run_token = specimen->numbers.next_token)

@@ -79,8 +79,6 @@ static void only_a_single_instant_has_a_local_time(void **state)
     }
     specimen.image.firings = &sound;
     assert_int_equal(specimen_load(&specimen, &digest), ERROR_NONE);
-    specimen.numbers.rules_version = 4;
-    assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
     specimen_close(&specimen);
 }
 
@@ -201,21 +199,6 @@ static void a_full_list_of_unlisted_hosts_does_not_grow(void **state)
     fixture_close(&f);
 }
 
-static void an_unchanged_timetable_has_a_time_of_change_only_from_version_5(void **state)
-{
-    (void)state;
-    struct digest128 digest;
-    firings_open_with(&specimen.f, MINUTELY);
-    specimen_take(&specimen);
-    specimen.numbers.rules_version = 4;
-    assert_int_equal(specimen_load(&specimen, &digest), ERROR_NONE);
-    specimen.image.timetable.changed_wall_ms = 1;
-    assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
-    specimen.numbers.rules_version = 5;
-    assert_int_equal(specimen_load(&specimen, &digest), ERROR_NONE);
-    specimen_close(&specimen);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -229,7 +212,6 @@ int main(void)
         cmocka_unit_test(records_are_loaded_only_in_order),
         cmocka_unit_test(a_holder_has_two_grants_only_if_both_may_overlap),
         cmocka_unit_test(a_full_list_of_unlisted_hosts_does_not_grow),
-        cmocka_unit_test(an_unchanged_timetable_has_a_time_of_change_only_from_version_5),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

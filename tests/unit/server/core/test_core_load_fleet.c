@@ -51,23 +51,6 @@ static void open_halted(struct specimen *specimen)
     specimen->image.timetable.note = NOTE;
 }
 
-#define TOO_NEW(X)                                                                                                     \
-    X(overlap, runs[0].may_overlap = true)                                                                             \
-    X(stopped_occurrence, occurrences[0].is_stopped = true)                                                            \
-    X(notifier, image->is_notifier = true)                                                                             \
-    X(memory_without_runs, image->n_runs = 0)                                                                          \
-    X(halt, image->rolling.halt = HALT)                                                                                \
-    X(note, image->timetable.note = NOTE)                                                                              \
-    X(source, image->timetable.info.source = TEXT("file"))                                                             \
-    X(unlisted, image->timetable.unlisted = long_slice(UNLISTED_BYTES))                                                \
-    X(superseded, declarer.is_superseded = true)                                                                       \
-    X(constrained, declarer.constraints_hash = 1)                                                                      \
-    X(missed_before, record.was_missed = true)                                                                         \
-    X(running_with_reason, (record.state = FIRING_RUNNING, record.reason = FIRING_REASON_FROZEN))                      \
-    X(forced, record.is_forced = true)                                                                                 \
-    X(stopped, record.reason = FIRING_REASON_STOPPED)
-TOO_NEW(CHANGE_DEFINE)
-
 #define UNSOUND(X)                                                                                                     \
     X(state_of_no_notifier, image->notifier_state = TEXT("{}"))                                                        \
     X(long_state, (image->is_notifier = true, image->notifier_state = long_slice(LIMIT_NOTIFIER_BYTES + 1)))           \
@@ -132,8 +115,6 @@ UNSOUND(CHANGE_DEFINE)
     X(halt_reason, image->rolling.halt.reason = FIRING_REASON_FROZEN)                                                  \
     X(note_message, image->timetable.note.message = TEXT(""))                                                          \
     X(note_host, image->timetable.note.cause.halting_host = LONG_NAME)                                                 \
-    X(note_cause_too_new, (image->timetable.note.cause.has_stage_failed = true,                                        \
-                           specimen->numbers.rules_version = RULES_VERSION_CAUSES - 1))                                \
     X(note_time, image->timetable.note.wall_ms = BAD_WALL)                                                             \
     X(note_instant, image->timetable.note.planned_s = -1)                                                              \
     X(note_trigger, image->timetable.note.trigger = specimen->numbers.next_token)                                      \
@@ -143,10 +124,8 @@ UNSOUND_HALTED(CHANGE_DEFINE)
 static void unsound_schedules_are_refused(void **state)
 {
     (void)state;
-    static const struct change too_new[] = {TOO_NEW(CHANGE_ROW)};
     static const struct change unsound[] = {UNSOUND(CHANGE_ROW)};
     static const struct change halted[] = {UNSOUND_HALTED(CHANGE_ROW)};
-    expect_hostile(open_old, too_new, sizeof too_new / sizeof too_new[0]);
     expect_hostile(open_new, unsound, sizeof unsound / sizeof unsound[0]);
     expect_hostile(open_halted, halted, sizeof halted / sizeof halted[0]);
 }
@@ -227,7 +206,6 @@ static struct slice numbered_lines(size_t n)
 static void unsound_drains_are_refused(void **state)
 {
     (void)state;
-    expect_refused(FLEET_DRAIN, table->numbers.rules_version = RULES_VERSION_FIRINGS);
     expect_refused(FLEET_DRAIN, drain.host = TEXT(""));
     expect_refused(FLEET_DRAIN, drain.host = LONG_NAME);
     expect_refused(FLEET_DRAIN, drain.actor = TEXT(""));
@@ -327,12 +305,6 @@ static void a_job_list_needs_an_available_agent_or_the_time_of_its_loss(void **s
 
 /* ---- feature version 6 ---- */
 
-static void open_under_version_5(struct specimen *specimen)
-{
-    open_old(specimen);
-    specimen->numbers.rules_version = RULES_VERSION_FLEET;
-}
-
 static void open_declared(struct specimen *specimen)
 {
     firings_open_with(&specimen->f, MINUTELY);
@@ -345,26 +317,11 @@ static void open_declared(struct specimen *specimen)
     X(last_request, image->timetable.info.last_request_within_ms = LIMIT_NUMBER_MAX)
 EXPECTATIONS(CHANGE_DEFINE)
 
-static void expectations_need_feature_version_6_and_show_in_the_digest(void **state)
+static void expectations_show_in_the_digest(void **state)
 {
     (void)state;
     static const struct change changes[] = {EXPECTATIONS(CHANGE_ROW)};
-    expect_hostile(open_under_version_5, changes, sizeof changes / sizeof changes[0]);
     expect_sound(open_declared, changes, sizeof changes / sizeof changes[0]);
-}
-
-static void details_of_reports_and_actions_need_feature_version_6(void **state)
-{
-    (void)state;
-    for (enum fleet_item_kind kind = FLEET_JOB_LIST; kind <= FLEET_ACTION; kind++) {
-        load_until(kind);
-        list.definitions = TEXT("09af");
-        agent.rejection = long_slice(LIMIT_REASON_BYTES);
-        table->numbers.rules_version = RULES_VERSION_FLEET;
-        assert_false(load(kind));
-        table->numbers.rules_version = RULES_VERSION_REPORTS;
-        assert_true(load(kind));
-    }
 }
 
 static void unsound_acks_are_refused(void **state)
@@ -398,7 +355,7 @@ static void recorded_actions_ascend_and_are_bounded(void **state)
 
 /* ---- feature version 7 ---- */
 
-static void new_facts_of_an_agent_need_feature_version_7_and_show_in_the_digest(void **state)
+static void new_facts_of_an_agent_show_in_the_digest(void **state)
 {
     (void)state;
     const struct agent_image facts[] = {{.rejection_kind = REJECTION_UNSTATED},
@@ -414,24 +371,16 @@ static void new_facts_of_an_agent_need_feature_version_7_and_show_in_the_digest(
         agent.clock_error_ms = facts[i].clock_error_ms;
         agent.boot_id = facts[i].boot_id;
         agent.warnings = facts[i].warnings;
-        if (i > 0) {
-            table->numbers.rules_version = 6;
-            assert_false(load(FLEET_AGENT));
-        }
-        table->numbers.rules_version = 7;
         assert_true(load(FLEET_AGENT));
         assert_int_equal(lock_table_load_end(table), ERROR_NONE);
         digests[i] = lock_table_digest(table);
         assert_int_equal(digest128_equal(&digests[i], &digests[0]), i == 0);
     }
-    assert_int_equal(
-        rules_version_needed(&(struct command){COMMAND_HEARTBEAT, .heartbeat.report.clock_error_ms = 5000}), 7);
 }
 
 static void unsound_nodes_are_refused(void **state)
 {
     (void)state;
-    expect_refused(FLEET_NODE, table->numbers.rules_version = RULES_VERSION_HOST_FACTS - 1);
     expect_refused(FLEET_NODE, node.name = TEXT(""));
     expect_refused(FLEET_NODE, node.name = LONG_NAME);
     expect_refused(FLEET_NODE, node.boot_id = TEXT(""));
@@ -451,21 +400,18 @@ static void removals_and_planned_pauses_are_bounded(void **state)
 
 /* ---- feature version 8 ---- */
 
-static void the_wall_clock_end_of_a_drain_needs_feature_version_8_and_a_ttl(void **state)
+static void the_wall_clock_end_of_a_drain_needs_a_ttl(void **state)
 {
     (void)state;
     load_until(FLEET_DRAIN);
     drain.end_wall_ms = 5;
-    table->numbers.rules_version = 7;
-    assert_false(load(FLEET_DRAIN));
-    table->numbers.rules_version = 8;
     assert_true(load(FLEET_DRAIN));
     expect_refused(FLEET_DRAIN, (drain.ttl_ms = 0, drain.deadline_ms = SCHEDULE_NEVER_MS, drain.end_wall_ms = 5));
     drain.end_wall_ms = WALL_END_NONE;
     assert_true(load(FLEET_DRAIN));
 }
 
-static void rejection_prefixes_need_feature_version_8_and_show_in_the_digest(void **state)
+static void rejection_prefixes_show_in_the_digest(void **state)
 {
     (void)state;
     const struct slice prefixes[] = {NOTHING, TEXT("db.*"), TEXT("db.*web.*")};
@@ -474,11 +420,6 @@ static void rejection_prefixes_need_feature_version_8_and_show_in_the_digest(voi
         load_until(FLEET_AGENT);
         agent.rejection = TEXT("why");
         agent.rejection_prefixes = prefixes[i];
-        if (i > 0) {
-            table->numbers.rules_version = 7;
-            assert_false(load(FLEET_AGENT));
-        }
-        table->numbers.rules_version = 8;
         assert_true(load(FLEET_AGENT));
         assert_int_equal(lock_table_load_end(table), ERROR_NONE);
         digests[i] = lock_table_digest(table);
@@ -520,15 +461,14 @@ int main(void)
         cmocka_unit_test(unsound_job_lists_are_refused),
         cmocka_unit_test(unsound_agents_are_refused),
         cmocka_unit_test(a_job_list_needs_an_available_agent_or_the_time_of_its_loss),
-        cmocka_unit_test(expectations_need_feature_version_6_and_show_in_the_digest),
-        cmocka_unit_test(details_of_reports_and_actions_need_feature_version_6),
+        cmocka_unit_test(expectations_show_in_the_digest),
         cmocka_unit_test(unsound_acks_are_refused),
         cmocka_unit_test(recorded_actions_ascend_and_are_bounded),
-        cmocka_unit_test(new_facts_of_an_agent_need_feature_version_7_and_show_in_the_digest),
+        cmocka_unit_test(new_facts_of_an_agent_show_in_the_digest),
         cmocka_unit_test(unsound_nodes_are_refused),
         cmocka_unit_test(removals_and_planned_pauses_are_bounded),
-        cmocka_unit_test(the_wall_clock_end_of_a_drain_needs_feature_version_8_and_a_ttl),
-        cmocka_unit_test(rejection_prefixes_need_feature_version_8_and_show_in_the_digest),
+        cmocka_unit_test(the_wall_clock_end_of_a_drain_needs_a_ttl),
+        cmocka_unit_test(rejection_prefixes_show_in_the_digest),
         cmocka_unit_test(rejection_prefixes_are_bounded),
     };
     int n_failed = cmocka_run_group_tests(tests, NULL, NULL);

@@ -48,9 +48,6 @@ static void only_valid_groups_are_loaded(void **state)
     expect_group(table, NOTHING, 1, NOT_TAKEN);
     expect_group(table, long_slice(LIMIT_NAME_BYTES + 1), 1, NOT_TAKEN);
     lock_table_close(table);
-    table = table_with(RULES_VERSION_FIRST);
-    expect_group(table, slice_of("a"), 1, NOT_TAKEN);
-    lock_table_close(table);
 }
 
 static void no_more_groups_are_loaded_than_the_limit(void **state)
@@ -79,9 +76,9 @@ static const struct freeze_image *good_freeze(void)
     return &image;
 }
 
-static void expect_freeze(uint32_t rules_version, const struct freeze_image *image, enum error expected)
+static void expect_freeze(const struct freeze_image *image, enum error expected)
 {
-    struct lock_table *table = table_with(rules_version);
+    struct lock_table *table = table_with(RULES_VERSION_GROUPS);
     assert_int_equal(lock_table_load_freeze(table, image), expected);
     lock_table_check(table);
     if (expected == TAKEN) {
@@ -126,13 +123,12 @@ static void expect_freeze(uint32_t rules_version, const struct freeze_image *ima
 static void only_valid_freezes_are_loaded(void **state)
 {
     (void)state;
-    expect_freeze(RULES_VERSION_GROUPS, good_freeze(), TAKEN);
-    expect_freeze(RULES_VERSION_FIRST, good_freeze(), NOT_TAKEN);
+    expect_freeze(good_freeze(), TAKEN);
 #define FREEZE_ROW(expected, change)                                                                                   \
     {                                                                                                                  \
         struct freeze_image image = *good_freeze();                                                                    \
         (void)(change);                                                                                                \
-        expect_freeze(RULES_VERSION_GROUPS, &image, expected);                                                         \
+        expect_freeze(&image, expected);                                                                               \
     }
     FREEZES(FREEZE_ROW)
 #undef FREEZE_ROW
@@ -205,8 +201,7 @@ static enum error load_member(const struct specimen *specimen, bool has_group)
     X(NOT_TAKEN, grants[0].group = TEXT("other"))                                                                      \
     X(NOT_TAKEN, grants[1].group = TEXT("d"))                                                                          \
     X(NOT_TAKEN, grants[1].group = TEXT(""))                                                                           \
-    X(NOT_TAKEN, grants[1].group = long_slice(LIMIT_NAME_BYTES + 1))                                                   \
-    X(NOT_TAKEN, specimen.numbers.rules_version = RULES_VERSION_FIRST)
+    X(NOT_TAKEN, grants[1].group = long_slice(LIMIT_NAME_BYTES + 1))
 
 static void a_schedule_may_name_only_a_loaded_group(void **state)
 {
@@ -223,36 +218,13 @@ static void a_schedule_may_name_only_a_loaded_group(void **state)
         struct grant_image *grants = specimen.grants;                                                                  \
         (void)image, (void)grants;                                                                                     \
         (void)(change);                                                                                                \
-        bool has_groups = specimen.numbers.rules_version >= RULES_VERSION_GROUPS;                                      \
-        if (load_member(&specimen, has_groups) != (expected)) {                                                        \
+        if (load_member(&specimen, true) != (expected)) {                                                              \
             fail_msg("%s: not %s", #change, #expected);                                                                \
         }                                                                                                              \
         specimen_close(&specimen);                                                                                     \
     }
     MEMBERS(MEMBER_ROW)
 #undef MEMBER_ROW
-}
-
-/* At feature version 1 a policy may have neither a group nor expected_every_ms. */
-static void a_group_and_expected_every_need_feature_version_2(void **state)
-{
-    (void)state;
-    static struct specimen specimen;
-    member_open(&specimen);
-    specimen.numbers.rules_version = RULES_VERSION_FIRST;
-    specimen.grants[0].group = NOTHING;
-    specimen.grants[1].group = NOTHING;
-    for (size_t i = 0; i < specimen.image.n_runs; i++) {
-        specimen.runs[i].is_scripted = false;
-    }
-    specimen.image.policy.policy.expected_every_ms = 0;
-    assert_int_equal(load_member(&specimen, false), NOT_TAKEN);
-    specimen.image.policy.policy.group = NOTHING;
-    specimen.image.policy.policy.expected_every_ms = HOUR_MS;
-    assert_int_equal(load_member(&specimen, false), NOT_TAKEN);
-    specimen.image.policy.policy.expected_every_ms = 0;
-    assert_int_equal(load_member(&specimen, false), TAKEN);
-    specimen_close(&specimen);
 }
 
 /* Loads one group with `grants` grants, two for each schedule. Returns the result of lock_table_load_end. */
@@ -314,7 +286,6 @@ int main(void)
         cmocka_unit_test(no_more_groups_are_loaded_than_the_limit),
         cmocka_unit_test(only_valid_freezes_are_loaded),
         cmocka_unit_test(a_schedule_may_name_only_a_loaded_group),
-        cmocka_unit_test(a_group_and_expected_every_need_feature_version_2),
         cmocka_unit_test(a_group_with_more_grants_than_the_limit_is_refused),
         cmocka_unit_test(a_duplicate_token_in_a_group_is_refused),
     };

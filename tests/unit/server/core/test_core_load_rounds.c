@@ -148,70 +148,32 @@ SINCE_VERSION_11(CHANGE_DEFINE)
     X(early_round, record.continues_s = -1)
 UNSOUND(CHANGE_DEFINE)
 
-static void open_under(struct specimen *specimen, uint32_t rules_version)
-{
-    open_member(specimen);
-    specimen->numbers.rules_version = rules_version;
-    specimen->runs[0].is_scripted = specimen->runs[1].is_scripted = false;
-}
-
-static void open_under_version_5(struct specimen *specimen)
-{
-    open_under(specimen, 5);
-    specimen->image.rolling.joined_wall_ms = 0;
-}
-
-static void new_state_needs_version_6_and_is_in_the_digest(void **state)
+static void the_state_of_version_6_is_in_the_digest(void **state)
 {
     (void)state;
     static const struct change changes[] = {SOUND(CHANGE_ROW)};
     expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
-    expect_hostile(open_under_version_5, changes, sizeof changes / sizeof changes[0]);
 }
 
-static void open_under_version_6(struct specimen *specimen)
-{
-    open_under(specimen, 6);
-    specimen->image.rolling.joined_wall_ms = 0;
-}
-
-static void newer_state_needs_version_7_and_is_in_the_digest(void **state)
+static void the_state_of_version_7_is_in_the_digest(void **state)
 {
     (void)state;
     static const struct change changes[] = {SINCE_VERSION_7(CHANGE_ROW)};
     expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
-    expect_hostile(open_under_version_6, changes, sizeof changes / sizeof changes[0]);
 }
 
-static void open_under_version_7(struct specimen *specimen)
-{
-    open_under(specimen, 7);
-}
-
-static void the_state_of_scripts_needs_version_8_and_is_in_the_digest(void **state)
+static void the_state_of_scripts_is_in_the_digest(void **state)
 {
     (void)state;
     static const struct change changes[] = {SINCE_VERSION_8(CHANGE_ROW)};
     expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
-    expect_hostile(open_under_version_7, changes, sizeof changes / sizeof changes[0]);
 }
 
-static void open_under_version_10(struct specimen *specimen)
-{
-    open_under(specimen, 10);
-}
-
-static void the_state_of_lost_locks_needs_version_11_and_is_in_the_digest(void **state)
+static void the_state_of_lost_locks_is_in_the_digest(void **state)
 {
     (void)state;
     static const struct change changes[] = {SINCE_VERSION_11(CHANGE_ROW)};
     expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
-    expect_hostile(open_under_version_10, changes, sizeof changes / sizeof changes[0]);
-}
-
-static void open_under_version_11(struct specimen *specimen)
-{
-    open_under(specimen, 11);
 }
 
 #define SINCE_VERSION_12(X)                                                                                            \
@@ -222,12 +184,11 @@ static void open_under_version_11(struct specimen *specimen)
     X(joined_trigger, record.joined_round = T0_S)
 SINCE_VERSION_12(CHANGE_DEFINE)
 
-static void the_state_of_refusals_and_joined_triggers_needs_version_12_and_is_in_the_digest(void **state)
+static void the_state_of_refusals_and_joined_triggers_is_in_the_digest(void **state)
 {
     (void)state;
     static const struct change changes[] = {SINCE_VERSION_12(CHANGE_ROW)};
     expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
-    expect_hostile(open_under_version_11, changes, sizeof changes / sizeof changes[0]);
 }
 
 static void unsound_state_is_refused(void **state)
@@ -256,11 +217,11 @@ static void a_provisional_run_cannot_be_left_to_expire(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(new_state_needs_version_6_and_is_in_the_digest),
-        cmocka_unit_test(newer_state_needs_version_7_and_is_in_the_digest),
-        cmocka_unit_test(the_state_of_scripts_needs_version_8_and_is_in_the_digest),
-        cmocka_unit_test(the_state_of_lost_locks_needs_version_11_and_is_in_the_digest),
-        cmocka_unit_test(the_state_of_refusals_and_joined_triggers_needs_version_12_and_is_in_the_digest),
+        cmocka_unit_test(the_state_of_version_6_is_in_the_digest),
+        cmocka_unit_test(the_state_of_version_7_is_in_the_digest),
+        cmocka_unit_test(the_state_of_scripts_is_in_the_digest),
+        cmocka_unit_test(the_state_of_lost_locks_is_in_the_digest),
+        cmocka_unit_test(the_state_of_refusals_and_joined_triggers_is_in_the_digest),
         cmocka_unit_test(unsound_state_is_refused),
         cmocka_unit_test(a_provisional_run_cannot_be_left_to_expire),
     };

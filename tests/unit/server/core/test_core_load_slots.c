@@ -52,14 +52,12 @@ static void swap_grants(struct specimen *specimen)
     X(revoking_and_reported,                                                                                           \
       (runs[1].late_outcome = RUN_SUCCEEDED, image->has_success = true, image->last_success_ms = runs[1].ended_ms))    \
     X(revoking_and_released, (runs[1].is_released = true, runs[1].late_outcome = RUN_FAILED))                          \
-    X(revoking_and_succeeded, occurrences[1].succeeded = true)                                                         \
     X(revoking_before_it_began, runs[1].ended_ms = runs[1].granted_ms - 1)                                             \
     X(revoking_in_the_future, runs[1].ended_ms = specimen->numbers.now_ms + 1)                                         \
     X(released_without_report, runs[2].late_outcome = RUN_OUTCOME_NONE)                                                \
     X(released_as_running, runs[2].late_outcome = RUN_RUNNING)                                                         \
     X(released_as_expired, runs[2].late_outcome = RUN_EXPIRED)                                                         \
     X(released_and_not_revoked, (runs[2].outcome = RUN_EXPIRED, runs[2].actor = NOTHING, runs[2].reason = NOTHING))    \
-    X(late_failure_of_a_forced_run, runs[3].late_outcome = RUN_FAILED)                                                 \
     X(late_success_not_remembered, runs[3].late_outcome = RUN_SUCCEEDED)                                               \
     X(success_not_remembered, runs[4].outcome = RUN_SUCCEEDED)                                                         \
     X(success_without_itself, image->last_success_ms = 1)                                                              \
@@ -123,14 +121,10 @@ static void untouched_open(struct specimen *specimen)
     X(nothing_but_forgetting,                                                                                          \
       (image->has_policy = false, image->forget_ms = specimen->numbers.now_ms + LIMIT_FORGET_MS))                      \
     X(untouched_and_forgotten, image->forget_ms = specimen->numbers.now_ms + LIMIT_FORGET_MS)                          \
-    X(untouched_with_success, image->has_success = true)                                                               \
-    X(untouched_with_floor, image->has_floor = true)                                                                   \
-    X(untouched_with_order, image->next_order = 2)                                                                     \
-    X(untouched_with_occurrence, (image->n_occurrences = 1, occurrences[0].name = TEXT("x")))                          \
     X(untouched_with_grant, (image->n_grants = 1, grants[0].token = 1))
 HOSTILE_UNTOUCHED(CHANGE_DEFINE)
 
-static void an_untouched_schedule_has_a_policy_and_nothing_else(void **state)
+static void an_untouched_schedule_has_a_policy_and_no_grant(void **state)
 {
     (void)state;
     static const struct change changes[] = {HOSTILE_UNTOUCHED(CHANGE_ROW)};
@@ -264,7 +258,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(hostile_slots_are_refused),
         cmocka_unit_test(every_field_of_slots_is_in_the_digest_and_survives_a_snapshot),
-        cmocka_unit_test(an_untouched_schedule_has_a_policy_and_nothing_else),
+        cmocka_unit_test(an_untouched_schedule_has_a_policy_and_no_grant),
         cmocka_unit_test(runs_occurrences_and_grants_load_only_up_to_their_limits),
         cmocka_unit_test(a_loaded_table_behaves_like_the_original),
     };

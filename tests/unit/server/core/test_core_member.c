@@ -147,9 +147,6 @@ static void a_pending_change_survives_a_snapshot(void **state)
     image.change.id = 4; /* an id that has not been assigned yet */
     assert_int_equal(lock_table_load_table(table, &image), ERROR_CORRUPT);
     image.change.id = 3;
-    image.rules_version = 1;
-    assert_int_equal(lock_table_load_table(table, &image), ERROR_CORRUPT);
-    image.rules_version = 2;
     memset(image.change.name, 'x', sizeof image.change.name);
     assert_int_equal(lock_table_load_table(table, &image), ERROR_CORRUPT);
     lock_table_close(table);

@@ -148,18 +148,6 @@ static void another_holders_run_gives_forbidden_rather_than_lock_lost(void **sta
     fixture_close(&f);
 }
 
-static void a_bound_holder_needs_rules_2(void **state)
-{
-    (void)state;
-    struct command renew = {.kind = COMMAND_RENEW};
-    struct command release = {.kind = COMMAND_RELEASE};
-    assert_int_equal(rules_version_needed(&renew), 1);
-    assert_int_equal(rules_version_needed(&release), 1);
-    renew.renew.bound_holder = release.release.bound_holder = slice_of("h");
-    assert_int_equal(rules_version_needed(&renew), 2);
-    assert_int_equal(rules_version_needed(&release), 2);
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -168,7 +156,6 @@ int main(void)
         cmocka_unit_test(a_lock_is_taken_within_the_prefixes_and_as_the_holder),
         cmocka_unit_test(a_batch_is_refused_for_any_of_its_renewals),
         cmocka_unit_test(another_holders_run_gives_forbidden_rather_than_lock_lost),
-        cmocka_unit_test(a_bound_holder_needs_rules_2),
         cmocka_unit_test(a_heartbeat_reports_a_rejection_only_within_the_prefixes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -252,20 +252,14 @@ static void plans_are_limited_and_reserve_the_places_of_their_freezes(void **sta
     assert_int_equal(fixture_count(f).state_bytes, 0);
 }
 
-static void a_plan_needs_its_feature_version_and_loads_once(void **state)
+static void a_plan_loads_once(void **state)
 {
     struct fixture *f = *state;
     struct command command = plan_of("job", 10, 20);
-    assert_int_equal(rules_version_needed(&command), RULES_VERSION_PLANNED_PAUSES);
-    command.origin.actor = slice_of("ops");
-    assert_int_equal(rules_version_needed(&command), RULES_VERSION_PLANNED_PAUSES);
     fixture_apply(f, &command);
     const struct fleet_item item = {FLEET_PLANNED_PAUSE,
                                     .pause = *planned_pauses_find(f->table, slice_of("job"), BASE_S + 10)};
     assert_int_equal(lock_table_load_fleet_item(f->table, &item), ERROR_CORRUPT);
-    struct lock_table *old = lock_table_open();
-    assert_false(planned_pauses_load(old, &item.pause));
-    lock_table_close(old);
 }
 
 static void a_plan_with_another_reason_replaces_the_known_one(void **state)
@@ -324,7 +318,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_restore_does_not_bring_back_a_planned_pause_that_was_resumed, set_up,
                                         tear_down),
         cmocka_unit_test_setup_teardown(plans_are_limited_and_reserve_the_places_of_their_freezes, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(a_plan_needs_its_feature_version_and_loads_once, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(a_plan_loads_once, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_plan_with_another_reason_replaces_the_known_one, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_pause_begins_once_although_the_wall_clock_steps_back, set_up, tear_down),
         cmocka_unit_test_setup_teardown(the_list_of_begun_pauses_is_limited, set_up, tear_down),

@@ -284,15 +284,10 @@ static void rules_are_raised_and_never_lowered(void **state)
 static void the_first_rules_can_apply_everything(void **state)
 {
     (void)state;
-    for (int kind = COMMAND_NOOP; kind <= COMMAND_DELETE_FREEZE; kind++) {
-        struct command command = {.kind = (enum command_kind)kind};
-        uint32_t needed = kind < COMMAND_RENEW_BATCH ? RULES_VERSION_FIRST : RULES_VERSION_GROUPS;
-        assert_int_equal(rules_version_needed(&command), kind == COMMAND_RULES ? 0 : needed);
+    for (int kind = COMMAND_NOOP; kind <= COMMAND_PUT_NODE; kind++) {
+        const struct command command = {.kind = (enum command_kind)kind, .origin.actor = slice_of("ops")};
+        assert_int_equal(rules_version_needed(&command), kind == COMMAND_RULES ? 0 : RULES_VERSION_FIRST);
     }
-    const struct command acquire = {.kind = COMMAND_ACQUIRE, .acquire.is_endless = true};
-    const struct command release = {.kind = COMMAND_RELEASE, .release.is_endless = true};
-    assert_int_equal(rules_version_needed(&acquire), RULES_VERSION_ENDLESS);
-    assert_int_equal(rules_version_needed(&release), RULES_VERSION_ENDLESS);
     const struct policy policy = policy_default();
     const struct policy_view view = {.policy = *rules_default_policy(RULES_VERSION_FIRST)};
     expect_policy(&view, &policy);

@@ -107,13 +107,6 @@ static void a_quota_refusal_needs_a_log_entry(void **state)
     fixture_close(&f);
 }
 
-static void a_quota_needs_feature_version_4(void **state)
-{
-    (void)state;
-    const struct command command = limited("a", "*", 1);
-    assert_int_equal(rules_version_needed(&command), 4);
-}
-
 static void a_new_notifier_needs_room_in_the_quota(void **state)
 {
     (void)state;
@@ -138,7 +131,6 @@ int main(void)
         cmocka_unit_test(a_quota_far_below_the_count_is_reached),
         cmocka_unit_test(a_prefix_longer_than_any_id_counts_nothing),
         cmocka_unit_test(a_quota_refusal_needs_a_log_entry),
-        cmocka_unit_test(a_quota_needs_feature_version_4),
         cmocka_unit_test(a_new_notifier_needs_room_in_the_quota),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

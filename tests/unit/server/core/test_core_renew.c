@@ -82,7 +82,7 @@ static void logs_of_older_rules_replay_with_shortened_locks(void **state)
     (void)state;
     struct fixture f;
     fixture_open(&f);
-    fixture_apply(&f, &(struct command){.kind = COMMAND_RULES, .rules = {.version = RULES_VERSION_ENDLESS}});
+    fixture_apply(&f, &(struct command){.kind = COMMAND_RULES, .rules = {.version = 3}});
     uint64_t token = fixture_grant(&f, (struct ask){.ttl_ms = HOUR_MS});
     expect_renewed(&f, token, LIMIT_DEFAULT_MARGIN_MS, LIMIT_DEFAULT_MARGIN_MS);
     assert_int_equal(lock_table_next_deadline(f.table), f.now_ms + LIMIT_DEFAULT_MARGIN_MS);

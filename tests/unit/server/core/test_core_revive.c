@@ -256,8 +256,6 @@ static void the_last_firing_of_a_range_decides_whether_its_result_is_unknown(voi
     assert_true(miss_is_unknown(&numbers, 50, 100));
     assert_true(miss_is_unknown(&numbers, 150, 200));
     assert_false(miss_is_unknown(&numbers, 150, 201));
-    numbers.rules_version--;
-    assert_false(lost_periods_are_sound(&numbers));
 }
 
 static void many_restores_turn_no_unknown_result_into_a_miss(void **state)

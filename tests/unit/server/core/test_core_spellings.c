@@ -28,7 +28,7 @@ static void open_old(struct fixture *f)
 {
     fixture_open(f);
     f->wall_ahead_ms = 1900000000000; /* the year 2030, because only past instants raise the floor */
-    raise_rules(f, RULES_VERSION_ENDLESS);
+    raise_rules(f, 3);
     struct policy policy = policy_default();
     policy.slots = 2;
     policy.max_attempts = 3;

@@ -409,33 +409,6 @@ static void an_admin_decides_the_marker_of_an_enforced_timetable(void **state)
     fixture_close(&f);
 }
 
-static void the_marker_needs_feature_version_5(void **state)
-{
-    (void)state;
-    struct fixture f;
-    firings_open(&f);
-    for (uint32_t version = 4; version <= 5; version++) {
-        const struct command put = put_cron_command(&f, "h1", version == 5 ? MARKED : PLAIN);
-        const struct command acquire = {.kind = COMMAND_ACQUIRE, .acquire.declaration = &put.put_timetable.declaration};
-        assert_int_equal(rules_version_needed(&put), version);
-        assert_int_equal(rules_version_needed(&acquire), version);
-    }
-    fixture_close(&f);
-}
-
-static void a_weekday_offset_needs_the_calendar_but_a_range_does_not(void **state)
-{
-    (void)state;
-    static const struct {
-        const char *cron;
-        bool needs;
-    } cases[] = {{"0 0 * * 2#2+1", true}, {"0 0 * * 5L-1", true}, {"0 0 * * 5L,1-3", false}, {"0 0 L * 1-5", false}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        const struct timetable_definition definition = {.cron = slice_of(cases[i].cron)};
-        assert_int_equal(timetable_needs_calendar(&definition), cases[i].needs);
-    }
-}
-
 static void times_are_described_by_their_interval_or_their_expression(void **state)
 {
     (void)state;
@@ -471,8 +444,6 @@ int main(void)
         cmocka_unit_test(a_stale_declarer_does_not_keep_the_marker),
         cmocka_unit_test(a_host_that_finds_the_list_full_keeps_the_marker_too),
         cmocka_unit_test(an_admin_decides_the_marker_of_an_enforced_timetable),
-        cmocka_unit_test(the_marker_needs_feature_version_5),
-        cmocka_unit_test(a_weekday_offset_needs_the_calendar_but_a_range_does_not),
         cmocka_unit_test(times_are_described_by_their_interval_or_their_expression),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -140,7 +140,7 @@ static void the_upgrade_fixes_the_end_that_is_shown_at_that_time(void **state)
 {
     struct fixture *f = *state;
     fixture_close(f);
-    open_with_version(f, RULES_VERSION_PLANNED_PAUSES);
+    open_with_version(f, 7);
     fixture_put_freeze(f, "job", HOUR_MS);
     fixture_put_freeze(f, "other", HOUR_MS);
     drain(f, "h1", 2 * HOUR_MS);
@@ -196,7 +196,7 @@ static void a_restore_dates_an_old_pause_by_the_last_agreed_time_if_the_clock_wa
 {
     struct fixture *f = *state;
     fixture_close(f);
-    open_with_version(f, RULES_VERSION_PLANNED_PAUSES);
+    open_with_version(f, 7);
     fixture_put_freeze(f, "job", 3 * HOUR_MS);
     f->wall_is_agreed = false;
     f->wall_ahead_ms -= (int64_t)(5 * HOUR_MS);
@@ -209,7 +209,7 @@ static void a_restore_revives_no_acknowledgement_of_an_old_backup(void **state)
 {
     struct fixture *f = *state;
     fixture_close(f);
-    open_with_version(f, RULES_VERSION_ACTIONS);
+    open_with_version(f, 6);
     const struct command put = {COMMAND_PUT_ACK, .put_ack = {slice_of("job"), slice_of("8 bytes."), HOUR_MS},
                                 .origin = {.actor = slice_of("ops"), .reason = slice_of("known")}};
     expect_code(fixture_apply(f, &put), OUTCOME_DONE);
@@ -255,11 +255,6 @@ static void the_end_is_saved_hashed_and_checked_on_loading(void **state)
     other = table_copy(f->table);
     expect_equal_digests(f->table, other);
     lock_table_close(other);
-
-    fixture_close(f);
-    open_with_version(f, RULES_VERSION_PLANNED_PAUSES);
-    fixture_tick(f);
-    assert_int_equal(lock_table_load_freeze(f->table, &image), ERROR_CORRUPT);
 }
 
 int main(void)

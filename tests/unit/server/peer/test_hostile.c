@@ -242,7 +242,7 @@ static void spoil_protocol(struct frame_hello *hello)
 }
 static void spoil_release(struct frame_hello *hello)
 {
-    hello->rules_newest = 10;
+    hello->rules_newest = 11;
 }
 static void spoil_state(struct frame_hello *hello)
 {
@@ -272,7 +272,7 @@ static void test_hello_that_does_not_fit_is_refused_and_the_note_says_why(void *
          spoil_protocol},
         {"it reads state format 3 to 7, and this node reads state format 1 to 2: install the newer batond on this node",
          spoil_state},
-        {"its batond is older than 1.1.0: stop all nodes that run such a release, and upgrade them together",
+        {"its batond is older than 1.2.0: stop all nodes that run such a release, and upgrade them together",
          spoil_release},
         {"it has a cluster key and this node has none", spoil_key},
         {"same name as this node", spoil_run_id},
@@ -618,7 +618,7 @@ static void test_dialled_peer_must_be_the_expected_member(void **state)
          spoil_protocol},
         {"it reads state format 3 to 7, and this node reads state format 1 to 2: install the newer batond on this node",
          spoil_state},
-        {"its batond is older than 1.1.0: stop all nodes that run such a release, and upgrade them together",
+        {"its batond is older than 1.2.0: stop all nodes that run such a release, and upgrade them together",
          spoil_release},
         {"it has a cluster key and this node has none", spoil_key},
         {"same name as this node", spoil_run_id},

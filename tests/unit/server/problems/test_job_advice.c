@@ -16,7 +16,6 @@
 #define OPEN_PROBLEM .history.problem.view.record.state = FIRING_OPEN
 #define WITH_AGENT   .has_agent = true, .has_timetable = true
 #define WAITING      .cause.retry.pending.is_waiting = true
-#define OLD_CLUSTER  .lacks_seen_triggers = true
 
 #define FAILING(why) .state = JOB_FAILING, .cause.kind = CAUSE_LAST_PROBLEM, PROBLEM(why)
 #define RESTORED     .freeze.scope = S("*"), .freeze.actor = S(REVIVAL_ACTOR)
@@ -116,7 +115,6 @@ static const struct row rows[] = {
      "baton trigger j@a",
      {A_HALTS(EXIT_CODE), A_HAS_AGENT, .cause.retry.state = RETRY_SKIPPED}},
     {"halt with an agent", "baton history j@a", "baton resume j --halt", {A_HALTS(EXIT_CODE), A_HAS_AGENT, WAITING}},
-    {"halt with an agent", "baton history j@a", "baton trigger j@a", {A_HALTS(EXIT_CODE), A_HAS_AGENT, OLD_CLUSTER}},
     {"halt with an agent",
      "baton hosts --prefix j",
      "baton trigger j@a",
@@ -179,10 +177,6 @@ static const struct row rows[] = {
     {"stage command fails", "baton firings j@a", NULL, {FAILING(DECLINED), OPEN_PROBLEM, ON_HOST_A, WITH_AGENT}},
     {"rerun", "baton history j", "baton trigger j", {FAILING(EXIT_CODE), WITH_AGENT, WAITING}},
     {"rerun", "baton hosts a", "baton undrain a", {FAILING(EXIT_CODE), ON_HOST_A, WITH_AGENT, WAITING, A_IS_DRAINED}},
-    {"rerun",
-     "baton history j",
-     "baton trigger j --remaining",
-     {FAILING(GROUP_FULL), ON_HOST_A, WITH_AGENT, .round = &closed_round, OLD_CLUSTER}},
 
     {"overdue",
      "baton trigger j --seen 2",

@@ -17,9 +17,9 @@ uint32_t rules_version_needed(const struct command *command)
         return command->rules.version;
     }
     if (command->kind == COMMAND_ACQUIRE && command->acquire.lets_expire) {
-        return 13;
+        return 14;
     }
-    return command->kind == COMMAND_PUT_SCHEDULE && rules_steered_newest > 11 ? 12 : 1;
+    return command->kind == COMMAND_PUT_SCHEDULE && rules_steered_newest > 12 ? 13 : 1;
 }
 
 const struct policy *rules_default_policy(uint32_t rules_version)
