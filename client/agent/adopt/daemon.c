@@ -269,9 +269,8 @@ void daemon_find(struct daemon *cron)
     }
     choose_path(cron);
     char why[256];
-    struct stat status;
     if (!zone_host_name(cron->has_own_zone, cron->zone, why, sizeof why) ||
-        (!zone_is_utc(cron->zone) && !zone_stat(cron->zone, &status))) {
+        (!zone_is_utc(cron->zone) && !zone_has_file(cron->zone))) {
         cron->zone[0] = 0;
         cron->doubt = "can't tell cron's time zone";
     }

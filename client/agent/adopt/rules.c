@@ -158,14 +158,13 @@ static const char *check_cronie(const struct daemon *cron, const struct source *
 {
     const char *delay = source_variable(source, job, "RANDOM_DELAY");
     const char *zone = source_variable(source, job, "CRON_TZ");
-    struct stat status;
     if (source->owner != NULL && daemon_has_flag(cron, 'c')) {
         return "can't tell whether cronie runs it on this host: it has the option -c";
     }
     if (delay != NULL && strtol(delay, NULL, 10) > 0 && source_setting(source, job, "jitter") == NULL) {
         return "cronie delays it by RANDOM_DELAY, and the agent doesn't: add # baton: jitter=DURATION";
     }
-    return zone != NULL && zone[0] != 0 && !zone_is_utc(zone) && !zone_stat(zone, &status)
+    return zone != NULL && zone[0] != 0 && !zone_is_utc(zone) && !zone_has_file(zone)
                ? "can't tell its time zone: CRON_TZ names none"
                : NULL;
 }

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/stat.h>
 
 #include "shared/time/zone.h"
 #include "shared/time/zone_file.h"
@@ -75,7 +74,7 @@ void tz_variable_explain(char *text, size_t size)
     (void)snprintf(name, sizeof name, "%s", tz);
     if (zone_file_respell(name) && strcmp(name, tz) != 0) {
         (void)snprintf(text, size, "TZ=%.100s names no time zone: write TZ=%s", tz, name);
-    } else if (zone_stat("Etc/UTC", &(struct stat){0})) {
+    } else if (zone_has_file("Etc/UTC")) {
         (void)snprintf(text, size, "TZ=%.100s names no time zone: use a name such as Europe/Berlin", tz);
     } else {
         (void)snprintf(text, size, "TZ=%.100s can't be looked up: install the package tzdata, or set TZDIR", tz);

@@ -49,13 +49,17 @@ bool zone_is_utc(const char *name);
 bool zone_names_match(const char *a, const char *b);
 
 /* Builds the table of the zone `name` for the years around `now_s`. `name` is a path below TZDIR or
- * /usr/share/zoneinfo, such as "Europe/Berlin", or a name of UTC, which needs no file. Letter case doesn't matter.
- * On failure, returns false and writes the reason to `why`, worded so that it can end the caller's message. */
+ * /usr/share/zoneinfo, such as "Europe/Berlin", a link in that folder's tzdata.zi, such as "US/Eastern", or a name of
+ * UTC, which needs no file. Letter case doesn't matter. On failure, returns false and writes the reason to `why`,
+ * worded so that it can end the caller's message. */
 bool zone_make(struct zone *zone, const char *name, int64_t now_s, char *why, size_t why_size);
+
+/* Whether the zone `name` has a file of its own. The C library, and so cron, knows no other zones. */
+bool zone_has_file(const char *name);
 
 struct stat;
 
-/* Calls `stat` on the file of the zone `name`. Returns false if there is no such file. */
+/* Calls `stat` on the file from which `zone_make` reads the zone `name`. Returns false if there is no such file. */
 bool zone_stat(const char *name, struct stat *status);
 
 /* Finds the name of this host's time zone: in TZ if it is set and `obeys_tz` is true, else from the link

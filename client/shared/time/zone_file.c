@@ -12,23 +12,40 @@
 
 #include "shared/time/zone.h"
 
-enum { FILE_BYTES_MAX = 64 * 1024 };
+enum {
+    FILE_BYTES_MAX = 64 * 1024,
+    SOURCE_BYTES_MAX = 1024 * 1024, /* tzdata.zi has about 110 KiB */
+    LINKS_MAX = 8,                  /* in a chain of links; ends a cycle in a damaged tzdata.zi */
+};
 
-/* Returns the bytes of the file, which the caller frees. Returns NULL if the file can't be read or is not a TZif file,
- * such as the text tables in the zoneinfo folder. */
-static uint8_t *read_file(const char *path, size_t *len)
+/* Returns up to `len_max` bytes of the file, followed by a NUL. The caller frees them. Returns NULL if the file can't
+ * be read. */
+static void *read_file(const char *path, size_t len_max, size_t *len)
 {
     int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (fd < 0) {
         return NULL;
     }
-    uint8_t *bytes = malloc(FILE_BYTES_MAX);
+    uint8_t *bytes = malloc(len_max + 1);
     ssize_t part = -1;
-    for (*len = 0; bytes != NULL && (part = read(fd, bytes + *len, FILE_BYTES_MAX - *len)) > 0;) {
+    for (*len = 0; bytes != NULL && (part = read(fd, bytes + *len, len_max - *len)) > 0;) {
         *len += (size_t)part;
     }
     (void)close(fd);
-    if (part < 0 || memcmp(bytes, "TZif", *len < 4 ? *len : 4) != 0) {
+    if (part < 0) {
+        free(bytes);
+        return NULL;
+    }
+    bytes[*len] = 0;
+    return bytes;
+}
+
+/* Like `read_file`, but also returns NULL for a file that is not a TZif file, such as the text tables in the zoneinfo
+ * folder. */
+static uint8_t *read_tzif(const char *path, size_t *len)
+{
+    uint8_t *bytes = read_file(path, FILE_BYTES_MAX, len);
+    if (bytes != NULL && memcmp(bytes, "TZif", *len < 4 ? *len : 4) != 0) {
         free(bytes);
         return NULL;
     }
@@ -105,10 +122,55 @@ static bool find_path(const char *name, char path[PATH_MAX])
     return true;
 }
 
+/* If the folder's tzdata.zi has a line "L TARGET NAME" for `name`, in any letter case, replaces `name` by TARGET. */
+static bool follow_link(char name[ZONE_NAME_BYTES])
+{
+    char path[PATH_MAX];
+    size_t len = 0;
+    char *source = find_path("tzdata.zi", path) ? read_file(path, SOURCE_BYTES_MAX, &len) : NULL;
+    size_t name_len = strlen(name);
+    bool is_found = false;
+    for (const char *target = source; !is_found && target != NULL && (target = strstr(target, "\nL ")) != NULL;) {
+        target += strlen("\nL ");
+        size_t target_len = strcspn(target, " \n");
+        const char *link = target + target_len + 1;
+        is_found = target_len < ZONE_NAME_BYTES && target[target_len] == ' ' &&
+                   strncasecmp(link, name, name_len) == 0 && link[name_len] == '\n';
+        if (is_found) {
+            (void)snprintf(name, ZONE_NAME_BYTES, "%.*s", (int)target_len, target);
+        }
+    }
+    free(source);
+    return is_found;
+}
+
+/* Finds the file with the rules of the zone `name`: its own, or else that of the zone to which tzdata.zi links it.
+ * Some systems, such as Debian 13, install no files for old names like US/Eastern, but other hosts still have those. */
+static bool find_rules(const char *name, char path[PATH_MAX])
+{
+    char current[ZONE_NAME_BYTES];
+    if (strlen(name) >= sizeof current) {
+        return false;
+    }
+    memcpy(current, name, strlen(name) + 1);
+    for (int n_links = 0; !find_path(current, path) || access(path, F_OK) != 0; n_links++) {
+        if (n_links == LINKS_MAX || !follow_link(current)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool zone_has_file(const char *name)
+{
+    char path[PATH_MAX];
+    return find_path(name, path) && access(path, F_OK) == 0;
+}
+
 bool zone_stat(const char *name, struct stat *status)
 {
     char path[PATH_MAX];
-    return find_path(name, path) && stat(path, status) == 0;
+    return find_rules(name, path) && stat(path, status) == 0;
 }
 
 uint8_t *zone_file_read(const char *name, struct tzif *tzif, char *why, size_t why_size)
@@ -116,13 +178,13 @@ uint8_t *zone_file_read(const char *name, struct tzif *tzif, char *why, size_t w
     bool is_given = given_folder() != NULL;
     char path[PATH_MAX];
     size_t len = 0;
-    uint8_t *bytes = find_path(name, path) ? read_file(path, &len) : NULL;
+    uint8_t *bytes = find_rules(name, path) ? read_tzif(path, &len) : NULL;
     if (bytes != NULL && tzif_parse(bytes, len, tzif)) {
         return bytes;
     }
     if (bytes != NULL) {
         (void)snprintf(why, why_size, "the zone file %.150s is truncated or damaged: reinstall tzdata", path);
-    } else if (is_given || zone_stat("Etc/UTC", &(struct stat){0})) {
+    } else if (is_given || zone_has_file("Etc/UTC")) {
         (void)snprintf(why, why_size, "there is no time zone \"%s\" in %.120s/%s", name, zones_folder(),
                        is_given ? " (TZDIR)" : "");
     } else {
@@ -136,7 +198,7 @@ uint8_t *zone_file_read(const char *name, struct tzif *tzif, char *why, size_t w
 uint8_t *zone_file_read_path(const char *path, struct tzif *tzif)
 {
     size_t len = 0;
-    uint8_t *bytes = read_file(path, &len);
+    uint8_t *bytes = read_tzif(path, &len);
     if (bytes != NULL && !tzif_parse(bytes, len, tzif)) {
         free(bytes);
         return NULL;

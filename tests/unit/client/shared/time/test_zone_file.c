@@ -7,11 +7,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #include <cmocka.h>
 
 #include "shared/time/zone.h"
+#include "shared/time/zone_cache.h"
 
 enum { WINTER_S = 1767225600 /* 2026-01-01T00:00:00Z */ };
 
@@ -81,6 +83,113 @@ static void test_utc_needs_no_file(void **state)
     assert_int_equal(rmdir(folder), 0);
 }
 
+/* ---- links in tzdata.zi ---- */
+
+/* Makes a temporary TZDIR the working directory. Its only zones are East (+09:00) and West (-05:00). */
+static int enter_folder(void **state)
+{
+    char *folder = strdup("/tmp/baton-links-XXXXXX");
+    *state = folder;
+    assert_non_null(mkdtemp(folder));
+    assert_int_equal(chdir(folder) | setenv("TZDIR", folder, 1), 0);
+    return symlink("/usr/share/zoneinfo/Asia/Tokyo", "East") | symlink("/usr/share/zoneinfo/America/New_York", "West");
+}
+
+static int leave_folder(void **state)
+{
+    int result = unlink("East") | unlink("West") | unlink("tzdata.zi") | unsetenv("TZDIR") | chdir("/");
+    result |= rmdir(*state);
+    free(*state);
+    return result;
+}
+
+static void write_source(const char *text)
+{
+    FILE *file = fopen("tzdata.zi", "w");
+    assert_non_null(file);
+    assert_true(fprintf(file, "# version 2027a\n%s", text) > 0);
+    assert_int_equal(fclose(file), 0);
+}
+
+static void assert_zone(const char *name, int64_t offset_h)
+{
+    struct zone zone;
+    char why[256];
+    assert_true(zone_make(&zone, name, WINTER_S, why, sizeof why));
+    assert_int_equal(zone_offset(&zone, WINTER_S), offset_h * 3600);
+    assert_string_equal(zone.name, name);
+}
+
+static void assert_unknown(const char *name)
+{
+    struct zone zone;
+    char why[256];
+    char wanted[128];
+    assert_false(zone_make(&zone, name, WINTER_S, why, sizeof why));
+    (void)snprintf(wanted, sizeof wanted, "there is no time zone \"%s\"", name);
+    assert_non_null(strstr(why, wanted));
+}
+
+static void test_a_name_without_a_file_follows_its_link(void **state)
+{
+    (void)state;
+    write_source("Z Ruled 1 - CET\nL US/Eastern Chained\nL East US/Eastern-2\nL West US/Eastern\nL West East\n");
+    assert_zone("US/Eastern", -5);
+    assert_zone("us/EASTERN", -5);
+    assert_zone("Chained", -5);
+    assert_zone("East", 9); /* a file wins over a link */
+    assert_unknown("US/East");
+    assert_unknown("Eastern");
+    assert_unknown("Ruled");
+    assert_true(zone_has_file("East"));
+    assert_false(zone_has_file("US/Eastern"));
+}
+
+static void test_a_missing_or_damaged_source_only_loses_links(void **state)
+{
+    (void)state;
+    static const char *const damaged[] = {
+        "L West Old", /* the name may have been longer */
+        "L West",
+        "L ",
+        "L West\nOld\n",
+        "L  Old\n",
+        "L Gone Old\n",
+        "L tzdata.zi Old\n",
+        "L Old Old\n",
+        "L Older Old\nL Old Older\n",
+        "L West/4567890123456789012345678901234567890123456789012345678901234567890 Old\n",
+    };
+    assert_unknown("Old");
+    for (size_t i = 0; i < sizeof damaged / sizeof damaged[0]; i++) {
+        write_source(damaged[i]);
+        assert_unknown("Old");
+        assert_zone("West", -5);
+    }
+    assert_int_equal(unlink("tzdata.zi"), 0);
+    assert_int_equal(mkfifo("tzdata.zi", 0600), 0);
+    assert_unknown("Old");
+}
+
+static void test_a_cached_zone_follows_an_update_of_its_link(void **state)
+{
+    (void)state;
+    struct zone_cache cache = {0};
+    char why[256];
+    int64_t now_s = time(NULL) + 10; /* the cache does not trust the timestamp of a file that was just written */
+    write_source("L West Old\n");
+    const struct zone *zone = zone_cache_get(&cache, "Old", now_s, why, sizeof why);
+    assert_non_null(zone);
+    zone_cache_refresh(&cache, now_s + 1);
+    assert_int_equal(zone->made_s, now_s);
+    write_source("L East Old\n");
+    zone_cache_refresh(&cache, now_s + 2);
+    assert_int_equal(zone_offset(zone, now_s), 9 * 3600);
+    zone_cache_close(&cache);
+}
+
+/* ---- kinds of zone files ---- */
+
 /* Slim files are zic's default, and Alpine ships them. They omit the transitions that the footer's rule implies. */
 static void test_slim_files_equal_the_system_ones(void **state)
 {
@@ -134,6 +243,9 @@ int main(void)
         cmocka_unit_test(test_letter_case_does_not_matter),
         cmocka_unit_test(test_tzdir_is_honoured_and_every_truncation_is_refused),
         cmocka_unit_test(test_utc_needs_no_file),
+        cmocka_unit_test_setup_teardown(test_a_name_without_a_file_follows_its_link, enter_folder, leave_folder),
+        cmocka_unit_test_setup_teardown(test_a_missing_or_damaged_source_only_loses_links, enter_folder, leave_folder),
+        cmocka_unit_test_setup_teardown(test_a_cached_zone_follows_an_update_of_its_link, enter_folder, leave_folder),
         cmocka_unit_test(test_slim_files_equal_the_system_ones),
         cmocka_unit_test(test_a_file_without_transitions_follows_its_footer),
     };
