@@ -184,6 +184,21 @@ def test_a_rolling_job_is_enforced_with_the_timetable_of_its_hosts():
     equal((timetable(leader, job).status, timetable(leader, f"{job}@a").json["enforced"]), (404, False), "after rm")
 
 
+@marks.takes(3)
+def test_schedule_set_and_rm_reach_every_page_of_a_rolling_jobs_hosts():
+    leader, _ = leader_and_follower()
+    client, job = Client(leader), unique("many")
+    hosts = [f"h{number:03}" for number in range(205)]  # a page has at most 200
+    for host in hosts:
+        declare(leader, f"{job}@{host}", cron="0 3 1 1 *", timezone="Asia/Tokyo", holder=host, constraints={"job": job})
+    shown = client.json("schedule", "set", job, "--cron", "0 4 1 1 *")
+    equal((shown["schedule_id"], shown["timetable"]["schedule_id"]), (job, job), "the name")
+    moved = [timetable(leader, f"{job}@{host}").json for host in hosts]
+    equal({(each["cron"], each["timezone"]) for each in moved}, {("0 4 1 1 *", "Asia/Tokyo")}, "the hosts' timetables")
+    client.done("schedule", "rm", job, "--timetable")
+    equal(leader.request("GET", f"/timetables?prefix={job}").json["timetables"], [], "after rm")
+
+
 def test_an_invalid_timetable_changes_nothing():
     leader, _ = leader_and_follower()
     client, schedule = Client(leader), unique("invalid")

@@ -1,4 +1,4 @@
-/* Reads a rolling job's participants and rounds (see rolling.h). */
+/* Reads a rolling job's participants and rounds, and writes to its participants (see rolling.h). */
 #include "cli/api/rolling.h"
 
 #include <stdlib.h>
@@ -6,6 +6,7 @@
 #include <sys/param.h>
 
 #include "cli/api/listing.h"
+#include "cli/api/parallel.h"
 #include "cli/api/round_pages.h"
 #include "lib/result.h"
 
@@ -37,6 +38,33 @@ json_t *rolling_participants(struct request *request, const char *id)
     }
     pages_close(&pages);
     return participants;
+}
+
+struct operation {
+    const char *method;
+    const char *route;
+};
+
+static json_t *write_one(struct request *request, const json_t *write, const void *context)
+{
+    const struct operation *operation = context;
+    char *path = request_path("/schedules/", result_string(write, "schedule_id"), operation->route);
+    struct baton_call call = {
+        .method = operation->method, .path = path, .body = json_object_get(write, "body"), .may_repeat = true};
+    json_t *response = request_find(request, &call);
+    free(path);
+    return response != NULL ? response : json_null();
+}
+
+json_t *rolling_write(struct request *request, const char *method, const char *route, const json_t *writes)
+{
+    json_t *responses = parallel_map(request, writes, write_one, &(struct operation){method, route});
+    for (size_t i = json_array_size(responses); i-- > 0;) {
+        if (json_is_null(json_array_get(responses, i))) {
+            (void)json_array_remove(responses, i);
+        }
+    }
+    return responses;
 }
 
 /* Adds to the object `ids` a key JOB@HOST for each host that has a turn in `round`. */

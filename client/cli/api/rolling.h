@@ -1,4 +1,5 @@
-/* rolling: reads a rolling job's participants and rounds, so that commands can show them as one job. */
+/* rolling: reads a rolling job's participants and rounds, and writes to its participants, so that commands can treat
+ * them as one job. */
 #ifndef BATON_CLI_API_ROLLING_H
 #define BATON_CLI_API_ROLLING_H
 
@@ -14,6 +15,11 @@ int64_t rolling_parallel(const json_t *job, int64_t n_hosts);
 /* Returns a new array with the timetables of the participants of the job `id`. The array is empty if that is not a
  * rolling job. An error sets `request->code`. */
 json_t *rolling_participants(struct request *request, const char *id);
+
+/* Sends `method` to `route` of several participants. Each of `writes` is an object with a "schedule_id", and with a
+ * "body" if the request has one. Returns a new array of the successful responses. A 404 is not an error. Any other
+ * error sets `request->code`, and the remaining writes are not sent. */
+json_t *rolling_write(struct request *request, const char *method, const char *route, const json_t *writes);
 
 /* Appends to `participants` an entry for each host that appears in a recorded round of the job `id`. The entries
  * have only the key "schedule_id". */

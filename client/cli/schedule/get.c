@@ -76,19 +76,37 @@ static void newer_keep(json_t *merged, const json_t *participant, const char *ke
     }
 }
 
-/* Merges the timetables of a rolling job's hosts into one for display. It starts from the first host's timetable, and
- * adds the other hosts to "declarers", the list of hosts that have sent a timetable. Hosts whose timetable differs are
- * also added to "conflicts". Returns NULL if `job` is not a rolling job with hosts, or after an error. */
-static json_t *participants_merge(struct request *request, const char *job)
+static bool has_admin(const json_t *names)
+{
+    for (size_t i = 0; i < json_array_size(names); i++) {
+        if (json_string_length(json_array_get(names, i)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Appends `added` to `names`. An admin, whose name is "", may have declared every host's timetable, and is listed only
+ * once. */
+static void names_extend(json_t *names, const json_t *added)
+{
+    for (size_t i = 0; i < json_array_size(added); i++) {
+        json_t *name = json_array_get(added, i);
+        if (json_string_length(name) > 0 || !has_admin(names)) {
+            (void)json_array_append(names, name);
+        }
+    }
+}
+
+json_t *schedule_merge_participants(struct request *request, const char *job)
 {
     json_t *participants = rolling_participants(request, job);
     json_t *merged = request->code == 0 ? json_incref(json_array_get(participants, 0)) : NULL;
     for (size_t i = 1; i < json_array_size(participants); i++) {
         const json_t *participant = json_array_get(participants, i);
-        json_array_extend(json_object_get(merged, "declarers"), json_object_get(participant, "declarers"));
-        json_array_extend(
-            json_object_get(merged, "conflicts"),
-            json_object_get(participant, timetables_differ(merged, participant) ? "declarers" : "conflicts"));
+        names_extend(json_object_get(merged, "declarers"), json_object_get(participant, "declarers"));
+        names_extend(json_object_get(merged, "conflicts"),
+                     json_object_get(participant, timetables_differ(merged, participant) ? "declarers" : "conflicts"));
         newer_keep(merged, participant, "last_firing");
         newer_keep(merged, participant, "last_problem");
     }
@@ -108,7 +126,7 @@ static void get(struct request *request, const char *schedule, bool only_policy)
     if (only_policy) {
         (void)json_object_del(response, "timetable");
     } else if (result.status == BATON_OK || request_is_not_found(&result)) {
-        timetable = participants_merge(request, schedule);
+        timetable = schedule_merge_participants(request, schedule);
         if (timetable == NULL && result.status != BATON_OK) {
             timetable = request_try(request, "GET", request_path("/schedules/", schedule, "/timetable"));
         }

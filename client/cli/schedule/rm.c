@@ -14,36 +14,19 @@ struct removal {
     bool purge;
 };
 
-/* Sends DELETE to `route` of each participant of a rolling job. If `is_timetable` is set, participants with an enforced
- * timetable (one that only admins can change) are skipped. Returns the last successful response, or NULL if there was
- * none. */
-static json_t *participants_remove(struct request *request, const json_t *participants, const char *route,
-                                   bool is_timetable)
-{
-    json_t *last = NULL;
-    for (size_t i = 0; i < json_array_size(participants); i++) {
-        const json_t *participant = json_array_get(participants, i);
-        if (is_timetable && json_is_true(json_object_get(participant, "enforced"))) {
-            /* An enforced timetable of a host is only a copy of the job's, so skip it. When the caller removes the
-             * job's timetable, the copy stays but ceases to be enforced, and the host controls it again. */
-            continue;
-        }
-        json_t *response = request_try(request, "DELETE",
-                                       request_path("/schedules/", result_string(participant, "schedule_id"), route));
-        if (response != NULL) {
-            json_decref(last);
-            last = response;
-        }
-    }
-    return last;
-}
-
 /* Removes the timetable or the occurrence memory, as `route` selects, from the job and from its participants. */
 static void remove_from_all_hosts(struct request *request, const char *job, const char *route, bool is_timetable)
 {
     json_t *participants = rolling_participants(request, job);
-    json_t *response = participants_remove(request, participants, route, is_timetable);
-    json_decref(participants);
+    for (size_t i = json_array_size(participants); is_timetable && i-- > 0;) {
+        /* An enforced timetable of a host is only a copy of the job's, so skip it. When the job's timetable is removed,
+         * the copy stays but ceases to be enforced, and the host controls it again. */
+        if (json_is_true(json_object_get(json_array_get(participants, i), "enforced"))) {
+            (void)json_array_remove(participants, i);
+        }
+    }
+    json_t *responses = rolling_write(request, "DELETE", route, participants);
+    json_t *response = json_array_get(responses, 0);
     if (response != NULL) {
         json_decref(request_try(request, "DELETE", request_path("/schedules/", job, route)));
         json_object_set_new(response, "schedule_id", json_string(job));
@@ -51,19 +34,24 @@ static void remove_from_all_hosts(struct request *request, const char *job, cons
     } else if (request->code == 0) {
         request_record(request, "DELETE", request_path("/schedules/", job, route), NULL, NULL);
     }
-    json_decref(response);
+    json_decref(responses);
+    json_decref(participants);
 }
 
-/* Whether the timetable has a window, attempts or a retry delay, and no host has declared it. The service lists an
- * admin's declaration under the name "". If a host has declared it too, the settings may be copies of the host's own,
- * so they stay until that host declares its timetable again. */
-static bool has_settings_of_admin(const json_t *timetable)
+bool schedule_has_declaring_host(const json_t *timetable)
 {
     const json_t *declarers = json_object_get(timetable, "declarers");
-    bool has_host = json_array_size(declarers) > 1 || json_string_length(json_array_get(declarers, 0)) > 0;
-    return !has_host && (json_integer_value(json_object_get(timetable, "window_ms")) > 0 ||
-                         json_integer_value(json_object_get(timetable, "max_attempts")) > 1 ||
-                         json_integer_value(json_object_get(timetable, "retry_delay_ms")) > 0);
+    return json_array_size(declarers) > 1 || json_string_length(json_array_get(declarers, 0)) > 0;
+}
+
+/* Whether the timetable has a window, attempts or a retry delay, and no host has declared it. If a host has, the
+ * settings may be copies of the host's own, so they stay until that host declares its timetable again. */
+static bool has_settings_of_admin(const json_t *timetable)
+{
+    return !schedule_has_declaring_host(timetable) &&
+           (json_integer_value(json_object_get(timetable, "window_ms")) > 0 ||
+            json_integer_value(json_object_get(timetable, "max_attempts")) > 1 ||
+            json_integer_value(json_object_get(timetable, "retry_delay_ms")) > 0);
 }
 
 /* Undoes what an admin has set in the timetable, apart from the times and their zone. The hosts of a rolling job each

@@ -19,6 +19,15 @@ void schedule_purge_prefix(struct request *request, const char *prefix);
  * `changes`. A null field resets its setting. Either argument may be NULL. */
 json_t *schedule_timetable_body(const json_t *stored, const json_t *changes);
 
+/* Whether a host has declared `timetable`. The service lists an admin's declaration under the name "". */
+bool schedule_has_declaring_host(const json_t *timetable);
+
+/* Reads the timetables of a rolling job's hosts, and merges them into one for display, under the job's name. It starts
+ * from the first host's timetable, and adds the other hosts to "declarers", the list of hosts that have sent a
+ * timetable. Hosts whose timetable differs are also added to "conflicts". Returns NULL if `job` is not a rolling job
+ * with hosts, or after an error. */
+json_t *schedule_merge_participants(struct request *request, const char *job);
+
 /* Prints a schedule as one record or JSON object. Either `policy` or `timetable` may be NULL. Releases both
  * references. */
 void schedule_print(struct request *request, json_t *policy, json_t *timetable);

@@ -1,5 +1,8 @@
 /* baton schedule set: changes settings of a job's policy, its timetable, or both. A PUT replaces the whole policy or
- * timetable, so the command reads the stored one and sends it back with the changes. */
+ * timetable, so the command reads the stored one and sends it back with the changes.
+ *
+ * Each host of a rolling job has its own timetable, so the changes go to each of those. The job itself has a timetable
+ * only while that is enforced, and the service then copies it to the hosts. */
 #include <sys/param.h>
 #include <time.h>
 
@@ -33,6 +36,20 @@ struct part {
     json_t *stored;  /* NULL if the job has no such part, or if it was not needed */
     json_t *body;    /* the stored settings with the changes */
 };
+
+/* What a change of the timetable means for a rolling job. Zero for other jobs, and for an enforced timetable. */
+struct rolling_change {
+    json_t *timetables; /* the stored timetables that get the changes */
+    json_t *writes;     /* for `rolling_write`: the new bodies of those that don't have the changes yet */
+    bool has_stray;     /* the job has a timetable of its own that no host serves */
+};
+
+static void part_close(struct part *part)
+{
+    json_decref(part->changes);
+    json_decref(part->stored);
+    json_decref(part->body);
+}
 
 /* ---- from options to changes ---- */
 
@@ -182,18 +199,32 @@ json_t *schedule_timetable_body(const json_t *stored, const json_t *changes)
     return body_make(keys, stored, changes);
 }
 
-/* A rolling job has no timetable of its own until an admin sets one. --enforced then starts from that of its first
- * host, which is also the one that `baton schedule get` shows. */
-static json_t *timetable_read(struct request *request, const struct part *timetable)
+/* Whether a host has declared the timetable, or has run its last firing. That can be true of a rolling job's own
+ * timetable while the hosts are being converted to or from an ordinary job. */
+static bool timetable_is_served(const json_t *timetable)
 {
-    const char *job = request->arguments.list[0];
-    json_t *stored = request_try(request, "GET", request_path("/schedules/", job, "/timetable"));
-    if (stored == NULL && request->code == 0 && part_changes(timetable, "enforced")) {
-        json_t *participants = rolling_participants(request, job);
-        stored = json_incref(json_array_get(participants, 0));
-        json_decref(participants);
+    const json_t *last_firing = json_object_get(timetable, "last_firing");
+    return schedule_has_declaring_host(timetable) || json_integer_value(json_object_get(last_firing, "attempts")) > 0;
+}
+
+/* Fills `rolling` if the job is a rolling job. With --enforced, the job's new timetable instead starts from that of its
+ * first host, which is also the one that `baton schedule get` shows. */
+static void rolling_read(struct request *request, struct part *timetable, struct rolling_change *rolling)
+{
+    json_t *participants = rolling_participants(request, request->arguments.list[0]);
+    bool is_rolling = json_array_size(participants) > 0;
+    bool is_served = timetable_is_served(timetable->stored);
+    if (is_rolling && !part_changes(timetable, "enforced")) {
+        rolling->timetables = json_incref(participants);
+        rolling->has_stray = timetable->stored != NULL && !is_served;
+        if (is_served) {
+            (void)json_array_append(rolling->timetables, timetable->stored);
+        }
+    } else if (is_rolling && !is_served) {
+        json_decref(timetable->stored);
+        timetable->stored = json_incref(json_array_get(participants, 0));
     }
-    return stored;
+    json_decref(participants);
 }
 
 /* An enforced timetable's number of attempts overrides the policy's. So unless --attempts is given, the timetable
@@ -215,11 +246,17 @@ static void attempts_follow_policy(struct part *timetable, const struct part *po
 }
 
 /* Returns false after reporting an error. */
-static bool parts_read(struct request *request, struct part *policy, struct part *timetable)
+static bool parts_read(struct request *request, struct part *policy, struct part *timetable,
+                       struct rolling_change *rolling)
 {
-    policy->stored = request_try(request, "GET", request_path("/schedules/", request->arguments.list[0], ""));
+    const char *job = request->arguments.list[0];
+    policy->stored = request_try(request, "GET", request_path("/schedules/", job, ""));
     if (part_is_changed(timetable) || part_changes(policy, "max_attempts")) {
-        timetable->stored = timetable_read(request, timetable);
+        timetable->stored = request_try(request, "GET", request_path("/schedules/", job, "/timetable"));
+    }
+    bool is_enforced = json_is_true(json_object_get(timetable->stored, "enforced"));
+    if (request->code == 0 && part_is_changed(timetable) && !is_enforced) {
+        rolling_read(request, timetable, rolling);
     }
     policy->body = policy_body(policy->stored, policy->changes);
     timetable->body = schedule_timetable_body(timetable->stored, timetable->changes);
@@ -296,6 +333,34 @@ static bool timetable_check(const struct part *timetable, const struct part *pol
            (!moves_cron || cron_check(options->every != NULL ? "--every" : "--cron", cron, timezone));
 }
 
+/* Applies `changes` to each host's timetable, checks the results, and fills `rolling->writes`. A host that already has
+ * the changes is left out: the write would make the admin a declarer, and the timetable would then outlast its host's
+ * withdrawal. Returns false after reporting an error. */
+static bool rolling_plan(struct rolling_change *rolling, json_t *changes, const struct part *policy,
+                         const struct timetable_options *options)
+{
+    rolling->writes = json_array();
+    json_t *checked = NULL; /* most hosts have the same timetable, which needs one check and at most one warning */
+    bool is_valid = true;
+    for (size_t i = 0; is_valid && i < json_array_size(rolling->timetables); i++) {
+        json_t *stored = json_array_get(rolling->timetables, i);
+        struct part host = {json_copy(changes), json_incref(stored), schedule_timetable_body(stored, changes)};
+        attempts_follow_policy(&host, policy);
+        is_valid = json_equal(host.body, checked) || timetable_check(&host, policy, options);
+        json_decref(checked);
+        checked = json_incref(host.body);
+        json_t *before = schedule_timetable_body(stored, NULL);
+        if (!json_equal(host.body, before)) {
+            const char *id = result_string(stored, "schedule_id");
+            (void)json_array_append_new(rolling->writes, json_pack("{s:s, s:O}", "schedule_id", id, "body", host.body));
+        }
+        json_decref(before);
+        part_close(&host);
+    }
+    json_decref(checked);
+    return is_valid;
+}
+
 /* ---- writing ---- */
 
 /* Returns the new policy or timetable, as `route` selects. Returns NULL if it has no changes, or after an error. */
@@ -319,11 +384,25 @@ static void parts_write(struct request *request, const struct part *policy, cons
     }
 }
 
-static void part_close(struct part *part)
+static void rolling_parts_write(struct request *request, const struct part *policy,
+                                const struct rolling_change *rolling)
 {
-    json_decref(part->changes);
-    json_decref(part->stored);
-    json_decref(part->body);
+    const char *job = request->arguments.list[0];
+    json_t *new_policy = part_write(request, "", policy);
+    json_t *responses = rolling_write(request, "PUT", "/timetable", rolling->writes);
+    if (rolling->has_stray) {
+        json_decref(request_try(request, "DELETE", request_path("/schedules/", job, "/timetable")));
+    }
+    json_t *merged = request->code == 0 ? schedule_merge_participants(request, job) : NULL;
+    if (request->code == 0) {
+        schedule_print(request, json_incref(new_policy), merged);
+    } else if (new_policy != NULL || json_array_size(responses) > 0) {
+        command_complain("%s%zu of %zu hosts' timetables were changed: run the command again",
+                         new_policy != NULL ? "the policy was set, and " : "", json_array_size(responses),
+                         json_array_size(rolling->writes));
+    }
+    json_decref(responses);
+    json_decref(new_policy);
 }
 
 static void set(struct request *request, const struct policy_options *policy_options,
@@ -331,18 +410,27 @@ static void set(struct request *request, const struct policy_options *policy_opt
 {
     struct part policy = {.changes = json_object()};
     struct part timetable = {.changes = json_object()};
+    struct rolling_change rolling = {0};
     if (!policy_fill(policy.changes, policy_options) || !timetable_fill(timetable.changes, timetable_options)) {
         request_fail(request, EXIT_USAGE);
     } else if (!part_is_changed(&policy) && !part_is_changed(&timetable)) {
         command_complain("give a setting to change, or reset the policy with baton schedule rm (see --help)");
         request_fail(request, EXIT_USAGE);
-    } else if (parts_read(request, &policy, &timetable)) {
-        if (part_is_changed(&timetable) && !timetable_check(&timetable, &policy, timetable_options)) {
+    } else if (parts_read(request, &policy, &timetable, &rolling)) {
+        bool is_rolling = rolling.timetables != NULL;
+        bool is_valid = is_rolling
+                            ? rolling_plan(&rolling, timetable.changes, &policy, timetable_options)
+                            : !part_is_changed(&timetable) || timetable_check(&timetable, &policy, timetable_options);
+        if (!is_valid) {
             request_fail(request, EXIT_USAGE);
+        } else if (is_rolling) {
+            rolling_parts_write(request, &policy, &rolling);
         } else {
             parts_write(request, &policy, &timetable);
         }
     }
+    json_decref(rolling.timetables);
+    json_decref(rolling.writes);
     part_close(&timetable);
     part_close(&policy);
 }
@@ -396,6 +484,7 @@ int schedule_set(int argc, char **argv)
         .about =
             "Changes the policy of a job, its timetable, or both. Settings that you don't name keep their values.\n"
             "Held locks keep their terms. A timetable only records when a job is due: the hosts run it.\n"
+            "For a rolling job, it changes the timetable of each host. Name JOB@HOST to change only one.\n"
             "\n"
             "To reset a setting to its default, give it an empty value, as in --group ''. For a number or duration, 0\n"
             "does the same, except that --margin 0 means no margin. See also baton schedule rm.",

@@ -245,3 +245,131 @@ SCENARIO(without_a_stream_heartbeats_bring_the_triggers)
     expect_firing("backup", firing, "{'state': 'succeeded'}");
     expect_lacks(proxy_log(), "triggered=true");
 }
+
+/* ---- baton schedule set for a rolling job ---- */
+
+#define EACH_HOST(cron) "jobs: [{job: job, hosts: each, cron: '" cron "', timezone: Europe/Berlin, shell: work 1m}]"
+
+/* Declares the host's timetable, at 01:00 in Berlin unless `fields` has other times. */
+static void join(const char *name, const char *fields)
+{
+    http("PUT /schedules/job@%s/timetable {'holder': '%s', 'constraints': {'job': 'job'}, %s}", name, name,
+         fields != NULL ? fields : "'cron': '0 1 * * *', 'timezone': 'Europe/Berlin'");
+}
+
+static void run_turns(const char *time, const char *cron)
+{
+    advance_to(time);
+    for (const char *const *name = (const char *[]){"a", "b", NULL}; *name != NULL; name++) {
+        struct process *run =
+            baton_start(*name, "run job --each-host --cron '%s' --timezone Europe/Berlin -- work 1s", cron);
+        expect_int(process_wait(run, MINUTE_MS)->exit_code, 0);
+        expect_text(errors_of(run), "");
+    }
+}
+
+SCENARIO(a_moved_rolling_job_is_expected_at_the_new_time_only)
+{
+    run_turns("03:00", "0 4 * * *");
+    expect_contains(baton_ok("schedule set job --cron '0 6 * * *'"), "schedule\tjob\n");
+    expect_json(timetable_of("job"), "null");
+    run_turns("05:00", "0 6 * * *");
+    advance_to("04:59+1d");
+    expect_json(http("GET /status"), "{'problems': [], 'notes': []}");
+    advance_to("06:00+1d");
+    expect_json(http("GET /status/job"), "{'state': 'failing'}");
+    expect_int(execution_count("work"), 4);
+}
+
+SCENARIO(each_host_of_a_rolling_job_keeps_the_settings_that_are_not_named)
+{
+    join("a", "'cron': '0 1 * * *', 'timezone': 'Asia/Tokyo', 'window_ms': 7200000, 'description': 'first'");
+    join("b", "'cron': '10 1 * * *', 'timezone': 'Europe/Berlin', 'max_attempts': 2");
+    join("former", NULL);
+    http("DELETE /schedules/job@former/timetable?holder=former");
+    baton_ok("schedule set job --retry-delay 1m");
+    expect_json(timetable_of("job@b"), "{'cron': '10 1 * * *', 'retry_delay_ms': 60000}");
+    const char *shown = baton_ok("schedule set job --cron '0 3 * * *' --estimate 10m");
+    expect_contains(shown, "estimate\t10m\n");
+    expect_contains(shown, "timetable\t0 3 * * *\n");
+    expect_contains(shown, "declared by\ta,(anonymous),b\n");
+    expect_json(timetable_of("job@a"), "{'cron': '0 3 * * *', 'timezone': 'Asia/Tokyo', 'window_ms': 7200000, "
+                                       "'max_attempts': 1, 'description': 'first', 'constraints': {'job': 'job'}}");
+    expect_json(timetable_of("job@b"), "{'cron': '0 3 * * *', 'timezone': 'Europe/Berlin', 'window_ms': null, "
+                                       "'max_attempts': 2, 'retry_delay_ms': 60000}");
+    expect_json(timetable_of("job@former"), "null");
+    expect_json(http("GET /schedules/job"), "{'estimated_duration_ms': 600000}");
+    baton_ok("schedule set job@a --cron '0 4 * * *'");
+    expect_json(timetable_of("job@b"), "{'cron': '0 3 * * *'}");
+}
+
+SCENARIO(a_change_that_is_invalid_for_one_host_changes_nothing)
+{
+    join("a", NULL);
+    join("b", "'every_ms': 86400000");
+    expect_int(baton("schedule set job --timezone Asia/Tokyo --estimate 10m")->exit_code, 64);
+    expect_json(timetable_of("job@a"), "{'timezone': 'Europe/Berlin'}");
+    expect_json(http("GET /schedules/job"), "null");
+}
+
+SCENARIO(a_move_that_fails_half_way_says_so_and_can_be_repeated)
+{
+    join("a", NULL);
+    join("b", NULL);
+    proxy_refuse("PUT /schedules/job%40b/", 507, "{\"code\": \"capacity\", \"detail\": \"No room.\"}");
+    const struct process *failed = baton("schedule set job --cron '0 3 * * *' --estimate 10m");
+    expect(failed->exit_code != 0);
+    expect_contains(errors_of(failed), "the policy was set, and 1 of 2 hosts' timetables were changed");
+    proxy_pass();
+    baton_ok("schedule set job --cron '0 3 * * *' --estimate 10m");
+    expect_json(timetable_of("job@b"), "{'cron': '0 3 * * *'}");
+}
+
+SCENARIO(a_rolling_jobs_own_timetable_is_removed_unless_a_host_serves_it)
+{
+    join("a", NULL);
+    http("PUT /schedules/job/timetable {'cron': '0 3 * * *'}");
+    baton_ok("schedule set job --cron '0 3 * * *'");
+    expect_json(timetable_of("job"), "null");
+    expect_json(timetable_of("job@a"), "{'cron': '0 3 * * *', 'timezone': 'Europe/Berlin'}");
+    http("PUT /schedules/job/timetable {'cron': '0 3 * * *', 'holder': 'unconverted'}");
+    baton_ok("schedule set job --cron '0 4 * * *'");
+    expect_json(timetable_of("job"), "{'cron': '0 4 * * *'}");
+    expect_json(timetable_of("job@a"), "{'cron': '0 4 * * *'}");
+}
+
+SCENARIO(a_rolling_jobs_own_timetable_stays_for_a_script_that_declares_none)
+{
+    join("a", NULL);
+    http("PUT /schedules/job/timetable {'cron': '0 3 * * *'}");
+    advance_to("03:00:01");
+    peer_release("job", peer_acquire("job", "'occurrence': '@firing'"), "succeeded");
+    baton_ok("schedule set job --cron '0 4 * * *'");
+    expect_json(timetable_of("job"), "{'cron': '0 4 * * *'}");
+}
+
+SCENARIO(an_enforced_rolling_job_is_moved_through_its_own_timetable)
+{
+    join("a", NULL);
+    http("PUT /schedules/job/timetable {'cron': '0 3 * * *'}"); /* no host has it, so its zone doesn't count */
+    baton_ok("schedule set job --cron '0 3 * * *' --enforced");
+    baton_ok("schedule set job --cron '0 4 * * *'");
+    expect_json(timetable_of("job"), "{'cron': '0 4 * * *', 'timezone': 'Europe/Berlin', 'enforced': true}");
+    expect_json(timetable_of("job@a"), "{'cron': '0 4 * * *', 'timezone': 'Europe/Berlin', 'enforced': true}");
+}
+
+SCENARIO(agents_follow_the_move_of_a_rolling_job_and_can_leave_it)
+{
+    struct agent *early = agent_start("early", EACH_HOST("0 4 * * *"));
+    struct agent *late = agent_start("late", EACH_HOST("0 4 * * *"));
+    advance_to("03:10");
+    agent_reload(early, EACH_HOST("0 6 * * *"));
+    baton_ok("schedule set job --cron '0 6 * * *'");
+    expect_contains(baton_ok("schedule get job"), "conflicts\tlate\n");
+    agent_reload(late, EACH_HOST("0 6 * * *"));
+    advance_to("05:10+1d");
+    expect_json(http("GET /status"), "{'problems': [], 'notes': []}");
+    expect_int(execution_count("work"), 6);
+    agent_reload(early, "jobs: []");
+    expect_json(timetable_of("job@early"), "null"); /* the command had nothing to write for this host */
+}
