@@ -339,7 +339,7 @@ struct baton_request {
  *
  * The function logs at these levels:
  * - BATON_DEBUG: an ordinary skip (HTTP status 409), such as "schedule ID skipped — lock held by peer HOLDER".
- * - BATON_WARNING: an outage, or a likely mistake such as a wrong clock or conflicting timetables.
+ * - BATON_WARNING: an outage, or a likely mistake such as a wrong clock.
  * - BATON_ERROR: any other refusal, and a result with an `endpoint_error`. */
 BATON_PUBLIC enum baton_status baton_acquire(struct baton *client, const struct baton_request *request,
                                              struct baton_lock **lock, struct baton_result *result);

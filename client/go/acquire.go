@@ -6,7 +6,6 @@ import (
 	"encoding/hex"
 	"errors"
 	"net/http"
-	"strconv"
 	"strings"
 	"time"
 )
@@ -260,13 +259,4 @@ func (a *acquisition) warn(r *response) {
 	warnIf(r.Ahead, occurrence+" is more than an hour ahead of the service's clock. Check this host's clock")
 	warnIf(r.Unplanned, occurrence+" isn't a firing of the schedule's timetable, so the job may run twice. Use the same timetable on every host")
 	warnIf(r.Timetable.Detail != "", "the timetable wasn't declared: "+r.Timetable.Detail)
-	conflicts := r.Timetable.Conflicts
-	others := "an unnamed client"
-	if len(conflicts) > 0 && conflicts[0] != "" {
-		others = conflicts[0]
-	}
-	if len(conflicts) > 1 {
-		others += " and " + strconv.Itoa(len(conflicts)-1) + " more"
-	}
-	warnIf(len(conflicts) > 0, "conflicting timetables: "+others+" declared a different one. Use the same on every host")
 }

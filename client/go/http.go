@@ -52,15 +52,12 @@ type response struct {
 	Standby                          *bool
 	Ahead, Unplanned                 bool
 	Run                              struct{ Outcome string }
-	Timetable                        struct {
-		Status, Detail string
-		Conflicts      []string
-	}
-	Cron       string
-	EveryMs    int64  `json:"every_ms"`
-	WindowMs   int64  `json:"window_ms"`
-	NextAt     string `json:"next_at"`
-	LastFiring struct {
+	Timetable                        struct{ Status, Detail string }
+	Cron                             string
+	EveryMs                          int64  `json:"every_ms"`
+	WindowMs                         int64  `json:"window_ms"`
+	NextAt                           string `json:"next_at"`
+	LastFiring                       struct {
 		PlannedAt         string `json:"planned_at"`
 		Occurrence, State string
 	} `json:"last_firing"`

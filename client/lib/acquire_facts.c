@@ -76,20 +76,6 @@ static void check_occurrence(const struct listener *listener, const char *occurr
     }
 }
 
-static void check_conflicts(const struct listener *listener, const json_t *conflicts)
-{
-    const char *first = json_string_value(json_array_get(conflicts, 0));
-    char others[48] = "";
-    if (json_array_size(conflicts) > 1) {
-        (void)snprintf(others, sizeof others, " and %zu more", json_array_size(conflicts) - 1);
-    }
-    if (first != NULL) {
-        tell(listener, "timetable",
-             "conflicting timetables: %.256s%s declared a different one. Use the same on every host",
-             first[0] != 0 ? first : "an unnamed client", others);
-    }
-}
-
 void acquire_each_warning(const struct baton_request *request, const struct acquire_reply *reply, acquire_warn *warn,
                           void *context)
 {
@@ -100,5 +86,4 @@ void acquire_each_warning(const struct baton_request *request, const struct acqu
     if (timetable != NULL && (reply->result.facts & BATON_DECLARED) == 0) {
         tell(&listener, "timetable", "the timetable wasn't declared: %s", detail != NULL ? detail : "refused");
     }
-    check_conflicts(&listener, json_object_get(timetable, "conflicts"));
 }

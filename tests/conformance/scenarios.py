@@ -118,6 +118,17 @@ def test_cron_names_the_firing(driver):
     equal((firing["state"], firing["attempts"], firing["holder"]), ("succeeded", 2, "node-b"), "the ledger")
 
 
+def test_another_hosts_timetable_is_no_warning(driver):
+    node, name = shared_node(), unique("job")
+    cron, _ = ledger.daily()
+    ledger.declare(node, name, cron=cron, timezone="UTC", holder="node-a")
+    ledger.declare(node, name, cron=cron, timezone="UTC", holder="node-b", max_attempts=2)
+    call = driver.start(url(node), name, cron=cron, timezone="UTC")
+    call.finish()
+    equal(ledger.timetable(node, name).json["conflicts"], ["node-b"], "conflicts")
+    equal(call.logged("warning", "error"), [], "warnings")
+
+
 def test_an_occurrence_runs_once(driver):
     node, name = shared_node(), unique("job")
     occurrence = ledger.name(time.time())

@@ -83,16 +83,11 @@ function monotonicOf(wallMs) {
  */
 function warningsOf(request, { body }) {
     const occurrence = `occurrence ${request.occurrence ?? FIRING}`;
-    const { timetable } = body;
-    const conflicts = timetable?.conflicts ?? [];
-    const others = conflicts.length > 1 ? ` and ${conflicts.length - 1} more` : "";
     return [
         body.below_floor && `${occurrence} is rejected because it is older than the service's retained history; it may not have run. Check this host's clock`,
         body.ahead && `${occurrence} is more than an hour ahead of the service's clock. Check this host's clock`,
         body.unplanned && `${occurrence} isn't a firing of the schedule's timetable, so the job may run twice. Use the same timetable on every host`,
-        timetable?.detail && `the timetable wasn't declared: ${timetable.detail}`,
-        conflicts.length > 0
-            && `conflicting timetables: ${conflicts[0] || "an unnamed client"}${others} declared a different one. Use the same on every host`,
+        body.timetable?.detail && `the timetable wasn't declared: ${body.timetable.detail}`,
     ].filter(Boolean);
 }
 

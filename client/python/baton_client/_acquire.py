@@ -29,13 +29,8 @@ FLAG_WARNINGS = {
 def _warnings(request: Request, response: Response) -> Iterator[str]:
     yield from (f"occurrence {request.occurrence or FIRING} {text}" for flag, text in FLAG_WARNINGS.items() if response.body.get(flag))
     timetable = response.body.get("timetable")
-    if timetable is None:
-        return
-    if timetable.get("status") not in ("unchanged", "declared"):
+    if timetable is not None and timetable.get("status") not in ("unchanged", "declared"):
         yield f"the timetable wasn't declared: {timetable.get('detail', 'refused')}"
-    if conflicts := timetable.get("conflicts"):
-        others = f" and {len(conflicts) - 1} more" if len(conflicts) > 1 else ""
-        yield f"conflicting timetables: {conflicts[0] or 'an unnamed client'}{others} declared a different one. Use the same on every host"
 
 
 def _can_take_over(refusal: Json) -> bool:
