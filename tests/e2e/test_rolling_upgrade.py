@@ -15,6 +15,7 @@ import upgrade_moves
 import upgrade_reboots
 import upgrade_restores
 import upgrade_scripts
+import upgrade_sides
 import upgrade_stages
 from disks import big_entries
 from harness import RULES, Cluster, check, check_listed, end_load, equal, run_load, unique, wait_for
@@ -81,7 +82,7 @@ def grow_until_snapshot(node):
 def fill(node):
     """Both programs apply every kind of state that the release knows, so that their hashes can be compared."""
     part = unique("mixed")
-    for module in (upgrade_fleet, upgrade_stages, upgrade_reboots, upgrade_scripts, upgrade_misses, upgrade_restores, upgrade_moves):
+    for module in (upgrade_fleet, upgrade_stages, upgrade_reboots, upgrade_scripts, upgrade_misses, upgrade_restores, upgrade_moves, upgrade_sides):
         module.fill(node, part)
 
 
@@ -102,10 +103,12 @@ def test_the_last_release_and_this_version_share_a_cluster_and_the_way_back_is_o
         granted.update(under_load(cluster, lambda: (change(cluster, first, None), led_by(cluster, old))))
         equal([rules_of(node) for node in cluster.nodes], [was["rules"]] * 3, "rules in force")
         fill(first)
+        upgrade_sides.fill_refused_time(first, unique("mixed"))
 
         # A new one leads one of each.
         granted.update(under_load(cluster, lambda: (change(cluster, second, None), led_by(cluster, None))))
         equal([rules_of(node) for node in cluster.nodes], [was["rules"]] * 3, "rules in force")
+        upgrade_sides.fill(leader, unique("mixed"))  # the old node checks the feature version that each entry names
         grow_until_snapshot(first)
 
         # Back to the old program, with a snapshot and a log that the new one wrote.

@@ -15,6 +15,7 @@ import upgrade_moves
 import upgrade_reboots
 import upgrade_restores
 import upgrade_scripts
+import upgrade_sides
 import upgrade_stages
 from fake_clock import fake_clock
 from harness import ROOT, RULES, Node, check, equal, free_port, unique, wait_for
@@ -123,6 +124,8 @@ def check_release(version):
             upgrade_misses.check_in_force(node, part)
     for part in expected.get("moves", ()):  # from 1.1.0 on
         upgrade_moves.check_in_force(node, part)
+    for part in expected.get("sides", ()):  # from 1.2.0 on
+        upgrade_sides.check_in_force(node, part)
     if scripts:
         equal(node.stop(), 0, "exit")
         node.start(env=clock_after(expected["state"], seconds=8 * DAY // 1000)).wait_ready()

@@ -1,6 +1,6 @@
 """The state that feature version 11 added: how a release is filled with it, and what a later version must make of it.
 
-That version stores which hosts kept a job's old time, runs without a result, and firings that a restore has put in doubt.
+That version stores the firing at which a job was moved, runs without a result, and firings that a restore has put in doubt.
 As in upgrade_fleet.py, each name begins with a part's name, and nothing changes by itself for 20 hours.
 The other modules' state_of list this module's timetables, firings and runs.
 """
@@ -15,13 +15,11 @@ from upgrade_stages import open_round, report_stage
 
 
 def fill_move(node: Node, part: str) -> None:
-    """One host moves the job, late for the new firing. Another keeps the old time, and a third doesn't ask to replace the timetable."""
+    """One host moves the job, late for the new firing. Another doesn't ask to replace the timetable."""
     job = f"{part}.moved"
     old, new, third = ({"cron": ledger.daily(ago_s)[0]} for ago_s in (7200, 600, 10800))
     declare(node, job, holder="old", **old)
     done(release(node, granted(node.acquire(job, "new", occurrence="@firing", timetable=new)), outcome="succeeded"))
-    answer = node.acquire(job, "old", occurrence="@firing", timetable=old)
-    equal((answer.status, answer.code), (422, "timetable_outdated"), repr(answer))
     declare(node, job, holder="deferring", replace=False, **third)
     equal(done(ledger.timetable(node, job))["cron"], new["cron"], "the timetable in force")
 
@@ -63,7 +61,6 @@ def fill_pauses(node: Node, part: str) -> None:
 
 
 def fill(node: Node, part: str) -> None:
-    """The node must have feature version 11, because later versions judge the host with the old time differently."""
     fill_move(node, part)
     fill_migration(node, part)
     fill_results(node, part)

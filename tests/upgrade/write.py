@@ -22,6 +22,7 @@ import upgrade_moves  # noqa: E402
 import upgrade_reboots  # noqa: E402
 import upgrade_restores  # noqa: E402
 import upgrade_scripts  # noqa: E402
+import upgrade_sides  # noqa: E402
 import upgrade_stages  # noqa: E402
 from harness import Node, check, equal, free_port, unique, wait_for  # noqa: E402
 
@@ -112,6 +113,8 @@ def main():
     upgrade_misses.fill(node, in_snapshot)
     upgrade_restores.fill(node, in_snapshot)
     upgrade_moves.fill(node, in_snapshot)
+    upgrade_sides.fill(node, in_snapshot)
+    upgrade_sides.fill_refused_time(node, in_snapshot)
     upgrade_reboots.forget_agent(node, in_snapshot)
     upgrade_fleet.wait_down(node)
     upgrade_fleet.beat(node, "up-in-snapshot", "backup")
@@ -129,6 +132,8 @@ def main():
     upgrade_scripts.fill(node, in_log)
     upgrade_misses.fill(node, in_log)
     upgrade_moves.fill(node, in_log)
+    upgrade_sides.fill(node, in_log)
+    upgrade_sides.fill_refused_time(node, in_log)
     upgrade_reboots.forget_agent(node, in_log)
     upgrade_fleet.wait_down(node)  # an agent that is up would go down while a test compares the state
     for i in range(10):  # so that a hash is logged after it
@@ -142,7 +147,7 @@ def main():
     expected["scripts"] = upgrade_scripts.state_of(node)
     expected["misses"] = upgrade_misses.state_of(node)
     expected["restores"] = upgrade_restores.state_of(node)
-    expected["moves"] = upgrade_fleet.PARTS
+    expected["moves"] = expected["sides"] = upgrade_fleet.PARTS
     equal(node.stop(), 0, "exit")
     equal(sorted(os.listdir(os.path.join(node.directory, "snapshot"))), snapshots, "the snapshots, which must leave the rest in the log")
     expected["hashes"] = {str(index): sorted(values)[0] for index, values in sorted(upgrade.hashes(node).items())[-5:]}
