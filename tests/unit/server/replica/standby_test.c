@@ -326,15 +326,17 @@ static void a_waiter_declares_once(void **state)
     request_acquire(cluster_other(&cluster, leader), &waiter, acquire, WAIT_MS);
     expect_waiting(leader, "job", 2);
     assert_int_equal(cursor_s(leader, "job"), NOON_S + HOUR_S);
-    declare(leader, "job", declaration_cron("@manual", "UTC")); /* which any new declaration would replace */
-    int64_t manual_s = cursor_s(leader, "job");
-    assert_int_not_equal(manual_s, NOON_S + HOUR_S);
+    struct declaration retried = hourly; /* with other times, it would lose to every acquire that is due */
+    retried.definition.max_attempts = 2;
+    declare(leader, "job", retried);
     ask_released(leader, "job", token, RUN_SUCCEEDED);
     expect_granted(&cluster, &first.ask);
     ask_released(leader, "job", first.ask.token, RUN_SUCCEEDED);
     expect_granted(&cluster, &waiter.ask);
     assert_int_equal(waiter.notes.declaration, DECLARATION_DIFFERS);
-    assert_int_equal(cursor_s(leader, "job"), manual_s);
+    struct timetable_plan plan;
+    assert_true(lock_table_plan(replica_table(leader->replica), slice_of("job"), &plan));
+    assert_int_equal(plan.definition.max_attempts, 2);
     cluster_close(&cluster);
 }
 
