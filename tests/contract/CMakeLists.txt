@@ -45,7 +45,7 @@ baton_add_test(contract_rolling_rules_10 COMMAND contract --rolling --seed 1 --s
 baton_add_test(contract_rules_11 COMMAND contract --seed 1 --seeds 10 --steps 20000 --rules 11 LABELS long older)
 baton_add_test(contract_rolling_rules_11 COMMAND contract --rolling --seed 1 --seeds 10 --steps 10000 --rules 11 LABELS long older)
 baton_add_test(contract_rules_12 COMMAND contract --seed 1 --seeds 10 --steps 20000 --rules 12 LABELS long)
-baton_add_test(contract_rolling_rules_12 COMMAND contract --rolling --seed 1 --seeds 10 --steps 10000 --rules 12 LABELS long)
+baton_add_test(contract_rolling_rules_12 COMMAND contract --rolling --seed 12 --seeds 10 --steps 10000 --rules 12 LABELS long)
 
 baton_test(test_contract_shrink SOURCES test_contract_shrink.c LINK contract_driver PkgConfig::CMOCKA LABELS contract)
 target_link_options(test_contract_shrink PRIVATE -Wl,--wrap=lock_table_apply)
