@@ -84,14 +84,31 @@ static bool prepare_put(struct request *request)
            refuse_definition(request, &problem);
 }
 
+/* Returns false and fills `problem` if the definition is a list of expressions, and a member is too old for lists. */
+static bool check_list_support(struct request *request, const struct timetable_definition *definition,
+                               struct invalid_field *problem)
+{
+    const char *awaited = timetable_has_list(definition)
+                              ? replica_rules_wait_for(request->service->replica, RULES_VERSION_CRON_LISTS)
+                              : NULL;
+    if (awaited != NULL) {
+        problem->field = "cron";
+        (void)snprintf(problem->detail, sizeof problem->detail,
+                       "A list of cron expressions requires cluster feature version %u: %s.", RULES_VERSION_CRON_LISTS,
+                       awaited);
+    }
+    return awaited == NULL;
+}
+
 /* Normalizes the timetable that an acquire contains. If it is invalid, a form request is refused. A JSON request goes
  * on without the timetable, and its response reports the problem: the host may know a time zone that this node
- * lacks. */
+ * lacks. A list that the cluster can't store yet counts as invalid, so that the job runs during a rolling upgrade. */
 static bool prepare_inline(struct request *request)
 {
     struct api_inline_timetable *timetable = &request->parsed.timetable;
     struct invalid_field problem;
-    if (definition_normalize(request, &timetable->declaration.definition, &problem)) {
+    struct timetable_definition *definition = &timetable->declaration.definition;
+    if (definition_normalize(request, definition, &problem) && check_list_support(request, definition, &problem)) {
         request->parsed.command.acquire.declaration = &timetable->declaration;
         return true;
     }

@@ -19,7 +19,11 @@ import upgrade_sides
 import upgrade_stages
 from disks import big_entries
 from harness import RULES, Cluster, check, check_listed, end_load, equal, run_load, unique, wait_for
+from program import Client
+from test_client_agent import Agent
 from test_client_agent import job as agent_job
+from test_forms import line as form_line
+from test_forms import send_form
 from test_rules import common_hashes, rules_of
 from test_snapshot import snapshots
 from test_upgrade import FIXTURES, releases
@@ -207,6 +211,31 @@ def test_jobs_run_once_with_the_leader_last() -> str:
 @marks.long
 def test_jobs_run_once_with_the_leader_first() -> str:
     return upgrade_with_jobs(leader_first=True)
+
+
+def test_a_list_of_expressions_waits_for_the_last_node_while_its_job_runs() -> None:
+    with Cluster(key=True) as cluster:
+        rules = start_released(cluster)
+        old, *upgraded = cluster.nodes
+        for node in upgraded:
+            change(cluster, node, None)
+        new, cron = upgraded[0], "0 0 1 1 *; * * * * *"
+        refusal = f"{old.name} only supports feature version {rules}"
+        wait_for(lambda: refusal in new.request("PUT", "/schedules/set/timetable", {"cron": cron}).json["detail"], "a PUT names the old node")
+        check(refusal in form_line(send_form(new, "/locks/form", f"ttl=1h&cron={cron}"), 400), "a form names the old node")
+        for node in (old, new):
+            code, out, error = Client(node).run("run", f"by-{node.name}", "--cron", cron, "--", "echo", "ran")
+            equal((code, out, "the timetable wasn't declared" in error), (0, "ran\n", True), f"baton run through {node.name} said {error!r}")
+            jobs = [agent_job(f"list-{node.name}", cron=cron), agent_job(f"plain-{node.name}", cron="* * * * *")]
+            agent = Agent(jobs, holder=f"at-{node.name}", endpoints=[f"http://127.0.0.1:{node.http_port}"], at=time.strftime("%Y-%m-%d %H:%M:59", time.gmtime()))
+            wait_for(lambda agent=agent: len({run.split()[0] for run in agent.lines}) == 2, f"both jobs run through {node.name}")
+            equal(agent.stop(), 0, "the agent's exit code")
+        equal(old.request("GET", f"/schedules/list-{new.name}/timetable").status, 404, "the list, on the old node")
+
+        change(cluster, old, None)
+        cluster.wait_rules()
+        form_line(send_form(new, "/locks/form", f"ttl=1h&cron={cron}"), 201)
+        equal(new.request("GET", "/schedules/form/timetable").json["cron"], cron, "the list after the upgrade")
 
 
 def upgrade_with_curl(leader_first: bool) -> str:

@@ -494,7 +494,7 @@ static void report_rejection(struct sync *sync, struct declaration *declaration,
     char problem[512];
     (void)snprintf(problem, sizeof problem, "%s: %.430s",
                    (result->facts & RESULT_AWAITS_UPGRADE) != 0
-                       ? "the job does not start until all nodes of the service are upgraded"
+                       ? "the timetable is declared once all nodes of the service are upgraded"
                        : "the declaration was rejected",
                    result->text);
     answer(sync, declaration, -1, problem);

@@ -15,12 +15,21 @@ uint32_t rules_version_newest(void)
     return RULES_VERSION_RELEASE_1_3;
 }
 
+static bool declares_list(const struct command *command)
+{
+    if (command->kind == COMMAND_PUT_TIMETABLE) {
+        return timetable_has_list(&command->put_timetable.declaration.definition);
+    }
+    return command->kind == COMMAND_ACQUIRE && command->acquire.declaration != NULL &&
+           timetable_has_list(&command->acquire.declaration->definition);
+}
+
 uint32_t rules_version_needed(const struct command *command)
 {
     if (command->kind == COMMAND_RULES) {
         return command->rules.version;
     }
-    return RULES_VERSION_FIRST;
+    return declares_list(command) ? RULES_VERSION_CRON_LISTS : RULES_VERSION_FIRST;
 }
 
 const struct policy *rules_default_policy(uint32_t rules_version)

@@ -2,6 +2,8 @@
  * expression that selects cron's handling of daylight saving time. */
 #include "core/model/timetable.h"
 
+#include <string.h>
+
 #include "base/check.h"
 #include "base/checksum.h"
 #include "base/duration_text.h"
@@ -55,6 +57,11 @@ const char *job_info_field_out_of_range(const struct job_info *info)
 bool timetable_has_marker(const struct timetable_definition *definition)
 {
     return slice_begins(definition->cron, slice_of(TIMETABLE_DST_MARKER));
+}
+
+bool timetable_has_list(const struct timetable_definition *definition)
+{
+    return definition->cron.len > 0 && memchr(definition->cron.base, ';', definition->cron.len) != NULL;
 }
 
 struct timetable_definition timetable_without_marker(const struct timetable_definition *definition)

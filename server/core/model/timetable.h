@@ -48,6 +48,7 @@ void timetable_append_times(struct buffer *text, const struct timetable_definiti
 bool timetable_repeats(const struct timetable_definition *definition);    /* false for @manual and @at */
 bool timetable_fires_once(const struct timetable_definition *definition); /* true for @at */
 bool timetable_has_marker(const struct timetable_definition *definition);
+bool timetable_has_list(const struct timetable_definition *definition); /* several expressions, separated by ";" */
 struct timetable_definition timetable_without_marker(const struct timetable_definition *definition);
 
 /* Returns `definition` with its time zone spelled as in `in_force`, if the two names differ only in letter case. Before

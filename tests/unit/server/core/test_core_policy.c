@@ -281,6 +281,23 @@ static void rules_are_raised_and_never_lowered(void **state)
     fixture_close(&f);
 }
 
+static void a_list_of_expressions_needs_its_version_also_from_an_admin(void **state)
+{
+    (void)state;
+    const struct declaration list = {.definition.cron = slice_of("0 12 * * *; 30 17 * * *")};
+    const struct declaration single = {.definition.cron = slice_of("0 12,17 * * *")};
+    struct command put = {.kind = COMMAND_PUT_TIMETABLE, .origin.actor = slice_of("ops")};
+    struct command acquire = {.kind = COMMAND_ACQUIRE};
+    put.put_timetable.declaration = list;
+    acquire.acquire.declaration = &list;
+    assert_int_equal(rules_version_needed(&put), RULES_VERSION_CRON_LISTS);
+    assert_int_equal(rules_version_needed(&acquire), RULES_VERSION_CRON_LISTS);
+    put.put_timetable.declaration = single;
+    acquire.acquire.declaration = &single;
+    assert_int_equal(rules_version_needed(&put), RULES_VERSION_FIRST);
+    assert_int_equal(rules_version_needed(&acquire), RULES_VERSION_FIRST);
+}
+
 static void the_first_rules_can_apply_everything(void **state)
 {
     (void)state;
@@ -306,6 +323,7 @@ int main(void)
         cmocka_unit_test(forgetting_counts_from_the_later_of_last_run_and_policy_deletion),
         cmocka_unit_test(a_policy_ends_the_wait_for_forgetting),
         cmocka_unit_test(rules_are_raised_and_never_lowered),
+        cmocka_unit_test(a_list_of_expressions_needs_its_version_also_from_an_admin),
         cmocka_unit_test(the_first_rules_can_apply_everything),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
