@@ -149,7 +149,8 @@ func (a *acquisition) windowEnd(nextFiring time.Time) instant {
 // leastGap returns a lower bound for the time between firings.
 // It stands in for the firing after a past instant, which the service does not tell.
 func leastGap(timetable *response) time.Duration {
-	fields := strings.Fields(strings.TrimPrefix(timetable.Cron, "DST=cron"))
+	first, _, _ := strings.Cut(timetable.Cron, ";") // No expression of a list has seconds.
+	fields := strings.Fields(strings.TrimPrefix(first, "DST=cron"))
 	switch {
 	case timetable.EveryMs != 0:
 		return time.Duration(timetable.EveryMs) * time.Millisecond

@@ -4,16 +4,11 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"time"
 )
 
 const currentFiring = "@firing"
-
-// calendarForms matches a period with a start, or a weekday with an offset.
-// The flag Calendar makes a node that lacks these forms refuse the request, instead of granting the lock without a timetable.
-var calendarForms = regexp.MustCompile(`(?i)\sfrom\s|[#L][^\s,]*[+-]\S*\s*$`)
 
 // Job says which lock to take. Only Name is required.
 type Job struct {
@@ -27,6 +22,7 @@ type Job struct {
 	// With EachHost and without Cron, the default is an hour.
 	Wait time.Duration
 	// Cron says when the job fires. Each firing then succeeds at most once, and the service records missed ones.
+	// It may list up to 8 expressions, as in "0 12 * * *; 30 17 * * *".
 	Cron string
 	// Timezone is the IANA time zone of Cron. Default: the host's.
 	Timezone string
@@ -57,7 +53,6 @@ type timetable struct {
 	MaxAttempts  int    `json:"max_attempts,omitempty"`
 	WindowMs     int64  `json:"window_ms,omitempty"`
 	RetryDelayMs int64  `json:"retry_delay_ms,omitempty"`
-	Calendar     bool   `json:"calendar,omitempty"`
 }
 
 // requestBody has the fields of an acquire and of a renewal.
@@ -121,7 +116,7 @@ func (job Job) prepare() (id string, body requestBody, err error) {
 	if zone == "" && !strings.Contains(job.Cron, "TZ=") && !countsFromEpoch {
 		zone, err = hostZone()
 	}
-	body.Timetable = &timetable{job.Cron, zone, job.Attempts, job.Window.Milliseconds(), job.RetryDelay.Milliseconds(), calendarForms.MatchString(job.Cron)}
+	body.Timetable = &timetable{job.Cron, zone, job.Attempts, job.Window.Milliseconds(), job.RetryDelay.Milliseconds()}
 	return id, body, err
 }
 

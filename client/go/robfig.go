@@ -17,8 +17,9 @@ func (r runner) Run() { r() }
 //	wrap, err := baton.JobWrapper[cron.Job](client, baton.Job{Name: "report", Cron: spec})
 //	scheduler.AddJob(spec, wrap(job))
 //
-// Job.Cron is required, and must be the expression that the job is scheduled by. A wrapped Func gets the context and the
-// lock, and can fail. Any other job fails only by panicking, and cannot be cancelled. Errors are logged.
+// Job.Cron is required, and must be the expression that the job is scheduled by. If you add the wrapped job with several
+// expressions, list them all, separated by ";". A wrapped Func gets the context and the lock, and can fail.
+// Any other job fails only by panicking, and cannot be cancelled. Errors are logged.
 // robfig/cron tells no job of its removal, so call Client.WithdrawJob after Remove.
 //
 // The wrapper panics if it is applied twice, as cron.WithChain would do: the jobs would share one name, and only one would run.

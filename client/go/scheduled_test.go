@@ -44,6 +44,7 @@ func TestRobfigExpressions(t *testing.T) {
 		"0 4 5,* * MON":                  "0 4 * * MON",
 		"0 4 ?/2 * 1/9":                  "0 4 1-31/2 * 1/7",
 		"0 4 L * 7":                      "0 4 L * 7",
+		"0 12 * * *; 30 17 * * *":        "0 12 * * *; 30 17 * * *",
 		"@every 1.5h":                    "@every 5400s",
 		"@every 10ms":                    "@every 1s",
 		"TZ=europe/berlin */5 0-6 * * *": "DST=cron */5 0-6 * * *",

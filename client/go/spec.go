@@ -65,6 +65,8 @@ func parseSpec(text, timezone string) (*spec, error) {
 
 func (s *spec) parseWords() error {
 	switch count := len(s.words); {
+	case strings.Contains(strings.Join(s.words, ""), ";"): // A list is in the service's grammar already.
+		return nil
 	case count == 2 && s.words[0] == "@every":
 		return s.parseEvery()
 	case count == 1 && nicknames[s.words[0]] != "":

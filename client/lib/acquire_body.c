@@ -2,7 +2,6 @@
 #include "lib/acquire_body.h"
 
 #include <string.h>
-#include <strings.h>
 
 #include "lib/lock.h"
 #include "lib/result.h"
@@ -81,34 +80,11 @@ static bool put_flag(json_t *body, const char *key, bool is_set)
     return !is_set || json_object_set_new(body, key, json_true()) == 0;
 }
 
-/* Whether a valid cron expression has a period with a start ("@every 2w from …") or a weekday with an offset
- * ("tue#2+2"). Such a timetable is sent with the flag `calendar`, so that a node that lacks these forms refuses the
- * request instead of granting the lock without a timetable. */
-static bool cron_needs_calendar(const char *cron)
-{
-    static const char blanks[] = " \t\r\n";
-    const char *last = "";
-    for (cron += strspn(cron, blanks); *cron != 0; cron += strspn(cron, blanks)) {
-        if (strncasecmp(cron, "from", strlen("from")) == 0) {
-            return true;
-        }
-        last = cron;
-        cron += strcspn(cron, blanks);
-    }
-    for (; (last = strpbrk(last, "#Ll")) != NULL; last++) {
-        if (strcspn(last, "+-") < strcspn(last, ",")) {
-            return true;
-        }
-    }
-    return false;
-}
-
 json_t *acquire_body_timetable(const struct baton_timetable *timetable, const char *holder)
 {
     json_t *object =
         json_pack("{s:s*, s:s*, s:s*}", "cron", timetable->cron, "timezone", timetable->timezone, "holder", holder);
     if (object == NULL || !put_number(object, "every_ms", timetable->every_ms) ||
-        !put_flag(object, "calendar", timetable->cron != NULL && cron_needs_calendar(timetable->cron)) ||
         !put_number(object, "window_ms", timetable->window_ms) ||
         !put_number(object, "max_attempts", timetable->max_attempts) ||
         !put_number(object, "retry_delay_ms", timetable->retry_delay_ms)) {

@@ -42,7 +42,7 @@ export interface LockOptions {
     ttlMs?: number;
     /** Wait up to this long (at most an hour) instead of skipping. */
     waitMs?: number;
-    /** When the job fires. Each firing then succeeds at most once, and the service records missed ones. */
+    /** When the job fires: an expression, or up to 8 separated by `;`. Each firing then succeeds at most once, and the service records missed ones. */
     cron?: string;
     /** IANA time zone of `cron`. Default: the host's. */
     timezone?: string;

@@ -374,7 +374,9 @@ occurrence=${BATON_OCCURRENCE:-}
     fail $USAGE "guard.sh: say when $schedule is due: add the crontab line's time fields, as in --cron '0 3 * * *', or set BATON_OCCURRENCE"
 case $cron in
 CRON_TZ=* | TZ=*) fail $USAGE 'guard.sh: name the zone with --timezone, not in --cron' ;;
-'' | *@* | DST=*) ;;
+'' | DST=*) ;;
+*';'*) cron="DST=cron $cron" ;; # a list, whose other expressions need the marker even if one is a nickname
+*@*) ;;
 *) cron="DST=cron $cron" ;; # expect the firings that cron starts when the clocks change
 esac
 if [ -n "$cron" ] && [ -z "$zone" ]; then

@@ -129,6 +129,16 @@ def test_another_hosts_timetable_is_no_warning(driver):
     equal(call.logged("warning", "error"), [], "warnings")
 
 
+def test_a_list_of_expressions_names_the_firing(driver):
+    node, name = shared_node(), unique("job")
+    _, planned = ledger.daily()
+    cron = time.strftime("0 0 29 2 *; %M %H * * *", time.gmtime(planned))
+    call = driver.start(url(node), name, cron=cron, timezone="UTC")
+    call.finish()
+    equal(call.wait("started")["occurrence"], ledger.name(planned), "the occurrence")
+    driver.start(url(node), name, holder="late", cron=cron, timezone="UTC").finish("skipped", code="occurrence_done")
+
+
 def test_an_occurrence_runs_once(driver):
     node, name = shared_node(), unique("job")
     occurrence = ledger.name(time.time())

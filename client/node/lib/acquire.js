@@ -67,7 +67,8 @@ function mayGetTurn(refusal) {
  * @param {any} timetable
  */
 function leastGapMs(timetable) {
-    const fields = (timetable?.cron ?? "").replace("DST=cron ", "").split(" ");
+    const [first] = (timetable?.cron ?? "").split(";"); // no expression of a list has seconds
+    const fields = first.replace("DST=cron ", "").split(" ");
     return timetable?.every_ms ?? (fields.length === 6 && /\D/.test(fields[0]) ? 1000 : 60_000);
 }
 

@@ -9,9 +9,6 @@ const { InvalidError } = require("./errors.js");
 const OPTIONS = ["ttlMs", "waitMs", "cron", "timezone", "attempts", "windowMs", "retryDelayMs", "standby", "occurrence", "signal", "reportOutput", "eachHost"];
 const FIRING = "@firing";
 const MAX_WAIT_MS = 3_600_000;
-// A period with a start, or a weekday with an offset.
-// The flag `calendar` makes a node that lacks these forms refuse the request, instead of granting the lock without a timetable.
-const CALENDAR_FORMS = /\sfrom\s|[#L][^\s,]*[+-]\S*\s*$/i;
 
 /** @param {string} name */
 function escapeName(name) {
@@ -126,8 +123,7 @@ function timetableOf({ cron, timezone, attempts, windowMs, retryDelayMs }) {
         return undefined;
     }
     timezone ??= /^\s*((CRON_)?TZ=|@every\s*\S+\s*$)/.test(cron) ? undefined : hostZone();
-    const calendar = CALENDAR_FORMS.test(cron) || undefined;
-    return { cron, timezone, calendar, max_attempts: attempts, window_ms: windowMs, retry_delay_ms: retryDelayMs };
+    return { cron, timezone, max_attempts: attempts, window_ms: windowMs, retry_delay_ms: retryDelayMs };
 }
 
 /** @param {import("../index").LockOptions} options */

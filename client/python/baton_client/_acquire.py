@@ -52,7 +52,8 @@ def _least_gap(timetable: Json) -> float:
     """No two firings are closer. It stands in for the firing after a past instant, which the service does not tell."""
     if timetable.get("every_ms"):
         return float(timetable["every_ms"]) / 1000
-    fields = (timetable.get("cron") or "").removeprefix("DST=cron").split()
+    first = (timetable.get("cron") or "").partition(";")[0]  # no expression of a list has seconds
+    fields = first.removeprefix("DST=cron").split()
     return 1.0 if len(fields) == 6 and not fields[0].isdigit() else 60.0
 
 

@@ -63,7 +63,8 @@ class Client:
 
         Args:
             name: The job's name, the same on every host. See `escape`.
-            cron: The job's timetable. Each firing runs once. Without `cron`, `every` or `occurrence`, only overlaps are prevented.
+            cron: The job's timetable: an expression, or up to 8 separated by `;`. Each firing runs once.
+                Without `cron`, `every` or `occurrence`, only overlaps are prevented.
             every: Like `cron`, for a period of whole seconds counted from 1970.
             timezone: The IANA zone of `cron`. Default: the host's.
             occurrence: The firing's name, preferably its planned time. Default: the timetable's current firing.

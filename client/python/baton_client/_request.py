@@ -20,9 +20,6 @@ from ._exchange import Json
 
 FIRING = "@firing"
 MAX_WAIT = 3600.0
-# A period with a start, or a weekday with an offset.
-# The flag `calendar` makes a node that lacks these forms refuse the request, instead of granting the lock without a timetable.
-CALENDAR_FORMS = re.compile(r"\sfrom\s|[#L][^\s,]*[+-]\S*\s*$", re.IGNORECASE)
 
 
 def escape(name: str) -> str:
@@ -145,8 +142,6 @@ def timetable(
     if cron is not None and zone is None and not re.match(r"\s*((CRON_)?TZ=|@every\s*\S+\s*$)", cron):
         zone = _host_zone()
     fields: Json = {"cron": cron, "timezone": None if zone is None else zone_name(zone), "max_attempts": attempts}
-    if isinstance(cron, str) and CALENDAR_FORMS.search(cron):
-        fields["calendar"] = True
     for name, value in (("every", every), ("window", window), ("retry_delay", retry_delay)):
         fields[f"{name}_ms"] = None if value is None else round(seconds(name, value) * 1000)
     return {name: value for name, value in fields.items() if value is not None}
