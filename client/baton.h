@@ -207,7 +207,7 @@ BATON_PUBLIC enum baton_status baton_escape_name(const char *name, char id[BATON
  * including firings that no host started. Set either `cron` or `every_ms`. Any other field that is zero or NULL gets
  * its default. */
 struct baton_timetable {
-    const char *cron;        /* a cron expression, such as "0 3 * * *" */
+    const char *cron;        /* a cron expression, such as "0 3 * * *", or up to 8 separated by ";" */
     const char *timezone;    /* the IANA time zone in which `cron` is evaluated; default: UTC */
     uint64_t every_ms;       /* a fixed period of whole seconds, counted from the Unix epoch */
     uint64_t window_ms;      /* how long after its planned time a firing may start; default: until the next firing */

@@ -9744,12 +9744,15 @@ components:
       properties:
         cron:
           description: |-
-            A cron expression of five fields, or six with seconds first. It must fire at some time, and have at most 256 bytes
-            once blanks are collapsed.
+            A cron expression of five fields, or six with seconds first. It must fire at some time.
 
             - Macros such as `@daily` and `@every 5m` work too. `@manual` never fires, and `@at 2027-01-08 02:00` fires once.
-            - With a weekday offset (`tue#2+2`) or a period with a start (`@every 2w from 2027-01-03 01:00`), also set `calendar`.
-            - The expression may begin with `CRON_TZ=ZONE`, and then with `DST=cron` to handle clock changes as Debian's cron
+            - A weekday may have an offset (`tue#2+2`), and a period may have a start (`@every 2w from 2027-01-03 01:00`).
+            - A list of up to 8 expressions, as in `0 12 * * *; 30 17 * * *`, fires once at each time that any of them matches.
+              Each has five fields or is a macro such as `@daily`, but not `@every`, `@at` or `@manual`, and must fire at some
+              time. The list is stored with one space after each `;`, and must fit in 512 bytes in that form. A list needs
+              cluster feature version 13: before that, a PUT gets 503, and an acquire treats the timetable as invalid.
+            - The text may begin with `CRON_TZ=ZONE`, and then with `DST=cron` to handle clock changes as Debian's cron
               does. The timetable has that marker while any host declares it, and hosts that differ only in the marker are not in
               conflict.
           type: string
@@ -9808,8 +9811,7 @@ components:
           type: string
           nullable: true
         calendar:
-          description: States that `cron` has a weekday offset or a period with a start. A node that can't read such an expression then
-            rejects an acquire as `unknown_field`, instead of granting it without its timetable. The field has no other effect.
+          description: Has no effect. Clients up to 1.2.0 send it if `cron` has a weekday offset or a period with a start.
           type: boolean
           nullable: true
         replace:
@@ -15492,12 +15494,15 @@ components:
       properties:
         cron:
           description: |-
-            A cron expression of five fields, or six with seconds first. It must fire at some time, and have at most 256 bytes
-            once blanks are collapsed.
+            A cron expression of five fields, or six with seconds first. It must fire at some time.
 
             - Macros such as `@daily` and `@every 5m` work too. `@manual` never fires, and `@at 2027-01-08 02:00` fires once.
-            - With a weekday offset (`tue#2+2`) or a period with a start (`@every 2w from 2027-01-03 01:00`), also set `calendar`.
-            - The expression may begin with `CRON_TZ=ZONE`, and then with `DST=cron` to handle clock changes as Debian's cron
+            - A weekday may have an offset (`tue#2+2`), and a period may have a start (`@every 2w from 2027-01-03 01:00`).
+            - A list of up to 8 expressions, as in `0 12 * * *; 30 17 * * *`, fires once at each time that any of them matches.
+              Each has five fields or is a macro such as `@daily`, but not `@every`, `@at` or `@manual`, and must fire at some
+              time. The list is stored with one space after each `;`, and must fit in 512 bytes in that form. A list needs
+              cluster feature version 13: before that, a PUT gets 503, and an acquire treats the timetable as invalid.
+            - The text may begin with `CRON_TZ=ZONE`, and then with `DST=cron` to handle clock changes as Debian's cron
               does. The timetable has that marker while any host declares it, and hosts that differ only in the marker are not in
               conflict.
           type: string
@@ -15585,8 +15590,7 @@ components:
           type: string
           nullable: true
         calendar:
-          description: States that `cron` has a weekday offset or a period with a start. A node that can't read such an expression then
-            rejects an acquire as `unknown_field`, instead of granting it without its timetable. The field has no other effect.
+          description: Has no effect. Clients up to 1.2.0 send it if `cron` has a weekday offset or a period with a start.
           type: boolean
           nullable: true
         replace:

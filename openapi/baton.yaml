@@ -4946,12 +4946,15 @@ components:
       properties:
         cron: &timetable_request_cron
           description: |
-            A cron expression of five fields, or six with seconds first. It must fire at some time, and have at most 256 bytes
-            once blanks are collapsed.
+            A cron expression of five fields, or six with seconds first. It must fire at some time.
 
             - Macros such as `@daily` and `@every 5m` work too. `@manual` never fires, and `@at 2027-01-08 02:00` fires once.
-            - With a weekday offset (`tue#2+2`) or a period with a start (`@every 2w from 2027-01-03 01:00`), also set `calendar`.
-            - The expression may begin with `CRON_TZ=ZONE`, and then with `DST=cron` to handle clock changes as Debian's cron
+            - A weekday may have an offset (`tue#2+2`), and a period may have a start (`@every 2w from 2027-01-03 01:00`).
+            - A list of up to 8 expressions, as in `0 12 * * *; 30 17 * * *`, fires once at each time that any of them matches.
+              Each has five fields or is a macro such as `@daily`, but not `@every`, `@at` or `@manual`, and must fire at some
+              time. The list is stored with one space after each `;`, and must fit in 512 bytes in that form. A list needs
+              cluster feature version 13: before that, a PUT gets 503, and an acquire treats the timetable as invalid.
+            - The text may begin with `CRON_TZ=ZONE`, and then with `DST=cron` to handle clock changes as Debian's cron
               does. The timetable has that marker while any host declares it, and hosts that differ only in the marker are not in
               conflict.
           type: [string, "null"]
@@ -5048,8 +5051,7 @@ components:
           maxLength: 256
         calendar: &timetable_request_calendar
           description: >-
-            States that `cron` has a weekday offset or a period with a start. A node that can't read such an expression then
-            rejects an acquire as `unknown_field`, instead of granting it without its timetable. The field has no other effect.
+            Has no effect. Clients up to 1.2.0 send it if `cron` has a weekday offset or a period with a start.
           type: [boolean, "null"]
           examples: [true]
         replace: &timetable_request_replace
@@ -5383,7 +5385,8 @@ components:
         cron:
           description: >-
             Declares the job's timetable as a cron expression, and asks for the current firing unless `occurrence` is given.
-            An invalid timetable is refused with 400.
+            It may be a list such as `0 12 * * *; 30 17 * * *`, in which `;` needs no escape. An invalid timetable is refused with
+            400, and so is a list before the cluster has feature version 13.
           type: string
           minLength: 1
           maxLength: 512

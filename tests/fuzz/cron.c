@@ -1,12 +1,13 @@
 /* Fuzzes the cron parser. An expression is rejected with a reason, or accepted. Its firings must then be the same
- * from any starting point of the search, also in zones with DST. In UTC they must match a plain calendar check. */
+ * from any starting point of the search, also in zones with DST. In UTC they must match a plain calendar check.
+ * The firings of a list must be those of its expressions. */
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 #include "base/check.h"
 #include "fuzz.h"
-#include "shared/time/cron.h"
+#include "shared/time/timetable.h"
 
 enum { NOW_S = 1767225600 /* 2026-01-01T00:00:00Z */, FIRINGS = 10, MINUTE_S = 60, SEARCH_S = 86400 };
 
@@ -77,6 +78,36 @@ static void check_spelling(const struct cron *cron)
     CHECK(again.kind == cron->kind && again.at_local_s == cron->at_local_s && again.period_s == cron->period_s);
 }
 
+static void check_list_firings(const struct timetable *list)
+{
+    struct timetable parts[TIMETABLE_PARTS];
+    size_t count = timetable_split(list, parts);
+    int64_t after_s = NOW_S;
+    int64_t next_s;
+    for (int i = 0; i < FIRINGS && timetable_next(list, after_s, &next_s); i++) {
+        bool is_matched = false;
+        for (size_t k = 0; k < count; k++) {
+            CHECK(timetable_count(&parts[k], after_s, next_s - 1) == 0);
+            is_matched = is_matched || timetable_fires_at(&parts[k], next_s);
+        }
+        CHECK(is_matched && timetable_count(list, NOW_S, next_s) == (uint64_t)i + 1);
+        after_s = next_s;
+    }
+}
+
+static void check_list(const char *text)
+{
+    struct timetable list;
+    char zone_name[ZONE_NAME_BYTES];
+    char why[256] = "";
+    bool is_right = timetable_parse(text, &list, zone_name, why, sizeof why);
+    CHECK(is_right == (why[0] == 0));
+    for (int i = 0; i < 3 && is_right && timetable_is_list(&list); i++) {
+        list.zone = &zones[i];
+        check_list_firings(&list);
+    }
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
 {
     struct cron cron;
@@ -99,6 +130,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
             check_firings(&cron, &zones[i]);
         }
     }
+    check_list(text);
     free(text);
     return 0;
 }

@@ -171,6 +171,7 @@ def corpora():
             "hours": b"*/15 * * * *",
             "lists": b"5,35 1-5/2 1,15 jan-mar,dec mon-fri",
             "nickname": b"@weekly",
+            "several": b"DST=cron 30 2 * * *; @daily;*/20 1-3 * * sun",
             "leap_day": b"30 2 29 2 *",
             "minutes": b"@every 1h30min from 1999-10-31T02:30:05",
             "weeks": b"@every 2w from 2026-03-01 02:30",

@@ -20,8 +20,8 @@ const struct key spec_keys[] = {
      .letter = 'c', .placeholder = "LINE"},
 
     /* the timetable */
-    {"cron", KEY_TEXT, AT(cron), "when the job fires, as a cron expression", KEY_NO_DEFAULTS | KEY_ONCE,
-     .option = "cron", .placeholder = "EXPR", .variable = "BATON_CRON"},
+    {"cron", KEY_TEXT, AT(cron), "when the job fires, as a cron expression, or up to 8 separated by semicolons",
+     KEY_NO_DEFAULTS | KEY_ONCE, .option = "cron", .placeholder = "EXPR", .variable = "BATON_CRON"},
     {"every", KEY_TEXT, AT(every),
      "the job's period, such as 15m, counted from 1970 in UTC, or 2w from 2027-01-03 01:00", KEY_NO_DEFAULTS | KEY_ONCE,
      .option = "every", .placeholder = "DUR", .variable = "BATON_EVERY"},

@@ -164,6 +164,8 @@ static void test_two_day_fields_get_a_warning_only_in_yaml(void **state)
     assert_warning("cron: 0 1 13 * fri", "true", "such as");
     assert_warning("cron: 0 1 13 * fri, either_day: true", "true", NULL);
     assert_warning("cron: 0 1 */2 * fri", "true", NULL);
+    assert_warning("cron: 0 3 * * *; 0 1 8-14 * 7", "true", "and sun#2 as");
+    assert_warning("cron: 0 3 1 * *; 0 1 * * fri", "true", NULL);
     struct config *config = load("0 1 8-14 * sun true\n");
     assert_int_equal(config->warning_count, 0);
     config_close(config);
@@ -239,6 +241,7 @@ static void test_a_step_that_was_meant_as_weeks_gets_a_warning(void **state)
         assert_crontab_warning(text, cases[i][1]);
     }
     assert_warning("cron: CRON_TZ=Europe/Berlin 0 0 1 ? * sun/2", "true", "every: 2w");
+    assert_warning("cron: 0 1 * * sun/2; 0 3 1 * *", "true", "a job of its own, with every: 2w");
     assert_warning("cron: CRON_TZ=Etc/UTC @weekly", "true", NULL);
     assert_warning("cron: 0 1 */14 * wed, either_day: false", "true", NULL);
     assert_warning("cron: 0 1 1-31/14 * wed, either_day: true", "true", NULL);
@@ -452,7 +455,8 @@ static void test_comments_set_keys(void **state)
                                  "# baton defaults: attempts=2\nSHELL=/bin/bash\n"
                                  "# baton: job=backup attempts=3\n# Nightly.\n"
                                  "#baton: on_failure=\"echo it's over\" window=1h directory=/usr\n0 3 * * * a\n"
-                                 "# baton: every=5s\n0 3 * * * b\n");
+                                 "# baton: every=5s\n0 3 * * * b\n"
+                                 "# baton: cron='0 3 * * *; * * * * *'\n0 3 * * * c\n");
     assert_string_equal(config->holder, "h");
     assert_string_equal(config->endpoints, "http://127.0.0.1:1,http://127.0.0.1:2");
     assert_null(config->listen);
@@ -467,6 +471,7 @@ static void test_comments_set_keys(void **state)
     assert_int_equal(config->jobs[1].spec.attempts, 2);
     assert_int_equal(config->jobs[1].spec.window_ms, 0);
     assert_int_equal(first_firing_s(&config->jobs[1]), 5);
+    assert_int_equal(first_firing_s(&config->jobs[2]), 60);
     config_close(config);
 }
 
