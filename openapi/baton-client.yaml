@@ -1863,11 +1863,11 @@ paths:
 
         - Each host may **declare** the timetable, and is then one of its declarers. The newest change wins, and an unchanged
           declaration writes nothing.
-        - If hosts keep declaring different times with their acquires, the host that is due first runs the job, and the others get
-          `timetable_outdated`.
+        - If hosts keep declaring different times with their acquires, the job runs at all of them, and its status becomes
+          `failing`.
         - An admin may **enforce** the timetable. Every acquire without an `occurrence` then gets the current firing, and one that
           names a firing of other times gets `timetable_outdated`. Anyone else who sets `enforced` or changes an enforced timetable
-          gets 403.
+          gets 403. A move or rollback that the admin doesn't declare can then lose a run.
         - With `batond --fleetlock`, a request without `holder` for a FleetLock group (`reboot.GROUP`) gets 400 `invalid_name`.
 
         A request with `holder` and without `enforced` counts as a host's declaration, even if an admin sends it. It succeeds if
@@ -1875,8 +1875,8 @@ paths:
 
         After the first declaration, the current firing can still run, and no earlier one is recorded as missed. After a change of
         expression or time zone, no instant more than 60 s before the change is due. An acquire that makes the change may be up to an
-        hour late, unless a later firing has been granted. If no host has asked for a firing for 40 days, the timetable is deleted,
-        unless it is enforced or the schedule has a policy.
+        hour late, or as late as `window_ms` allows, unless a later firing has been granted. If no host has asked for a firing for
+        40 days, the timetable is deleted, unless it is enforced or the schedule has a policy.
 
         An API token needs the role `lock`.
       parameters:

@@ -1034,11 +1034,11 @@ paths:
 
         - Each host may **declare** the timetable, and is then one of its declarers. The newest change wins, and an unchanged
           declaration writes nothing.
-        - If hosts keep declaring different times with their acquires, the host that is due first runs the job, and the others get
-          `timetable_outdated`.
+        - If hosts keep declaring different times with their acquires, the job runs at all of them, and its status becomes
+          `failing`.
         - An admin may **enforce** the timetable. Every acquire without an `occurrence` then gets the current firing, and one that
           names a firing of other times gets `timetable_outdated`. Anyone else who sets `enforced` or changes an enforced timetable
-          gets 403.
+          gets 403. A move or rollback that the admin doesn't declare can then lose a run.
         - With `batond --fleetlock`, a request without `holder` for a FleetLock group (`reboot.GROUP`) gets 400 `invalid_name`.
 
         A request with `holder` and without `enforced` counts as a host's declaration, even if an admin sends it. It succeeds if
@@ -1046,8 +1046,8 @@ paths:
 
         After the first declaration, the current firing can still run, and no earlier one is recorded as missed. After a change of
         expression or time zone, no instant more than 60 s before the change is due. An acquire that makes the change may be up to an
-        hour late, unless a later firing has been granted. If no host has asked for a firing for 40 days, the timetable is deleted,
-        unless it is enforced or the schedule has a policy.
+        hour late, or as late as `window_ms` allows, unless a later firing has been granted. If no host has asked for a firing for
+        40 days, the timetable is deleted, unless it is enforced or the schedule has a policy.
       requestBody:
         required: true
         content:
@@ -4542,16 +4542,16 @@ components:
           The schedule has no timetable, so it has no firings. Set one with PUT /schedules/ID/timetable, or start the agent that
           runs the job.
     timetable_outdated:
-      summary: Hosts disagree about the time, and another one has just run the job
+      summary: The host has another time than the enforced one
       value:
         type: urn:baton:problem:timetable_outdated
         title: The job runs at another time
         status: 422
         code: timetable_outdated
         detail: >-
-          host-a ran the job at 2027-03-02T03:00:00Z. The timetable in force is '0 3 * * *' in UTC, but this host has '0 5 * * *'
-          in UTC. Correct the job wherever its time is wrong. If this host is right, enforce its time, and then also every later
-          move: baton schedule set nightly --enforced --cron '0 5 * * *' --timezone UTC
+          The enforced timetable is '0 3 * * *' in UTC, but this host has '0 5 * * *' in UTC. Correct the job wherever its time is
+          wrong. Under an enforced timetable, a move or rollback that is not declared can lose a run. If this host is right,
+          declare its time: baton schedule set nightly --enforced --cron '0 5 * * *' --timezone UTC
     outside_window:
       summary: The firing's window has closed
       value:
@@ -9299,7 +9299,7 @@ components:
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     TimetableOutdated:
       description: >-
-        The request asks for a firing that only its own timetable has. The timetable in force has just run the job, or is enforced.
+        The request asks for a firing that only its own timetable has, and an admin has enforced another timetable.
         Report the error, and don't retry. Give all hosts the same times.
       type: object
       additionalProperties: false

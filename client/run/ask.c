@@ -143,7 +143,7 @@ void ask_declare(struct run *run, bool precedes_acquire)
     }
     (void)snprintf(path, sizeof path, "/schedules/%s/timetable", run->options.schedule);
     json_t *body = acquire_body_timetable(&run->naming.declaration, baton_holder(run->client));
-    if (precedes_acquire) { /* otherwise the service couldn't refuse this host for having other times than the rest */
+    if (precedes_acquire) { /* if the PUT changed the times, a firing of over a minute ago would no longer be due */
         (void)json_object_set_new(body, "replace", json_false());
     }
     if (run->options.spec.has_expected_every) {

@@ -494,7 +494,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Hosts declare different timetables for {{ $labels.schedule }}: some of them may be refused"
+          summary: "Hosts declare different timetables for {{ $labels.schedule }}: it may run at several times"
           runbook_url: docs/operations/monitoring.md#batontimetablemismatch
 
       - alert: BatonFiringUnplanned

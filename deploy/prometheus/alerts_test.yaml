@@ -878,7 +878,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, schedule: nightly}
             exp_annotations:
-              summary: "Hosts declare different timetables for nightly: some of them may be refused"
+              summary: "Hosts declare different timetables for nightly: it may run at several times"
               runbook_url: docs/operations/monitoring.md#batontimetablemismatch
 
   - name: a host runs a job at another time

@@ -457,24 +457,19 @@ static void write_obstacle(const struct api_request *request, const struct outco
     buffer_printf(detail, ". %s", obstacles[obstacle].advice);
 }
 
-/* Names the run that has taken this host's place, both timetables, and the two ways to make them agree. */
+/* Names both timetables, and the two ways to make them agree. */
 static void write_outdated(const struct acquire_command *acquire, const struct timetable_view *in_force,
                            struct buffer *detail)
 {
     const struct timetable_definition *own = &acquire->declaration->definition;
-    const struct firing_image *last = &in_force->last_firing.record;
-    if (in_force->has_last_firing && last->attempts > 0) {
-        char started[INSTANT_TEXT_BYTES];
-        instant_render(last->started_wall_ms / 1000, started);
-        buffer_printf(detail, "%.*s ran the job at %s. ", SLICE_PRINT(last->holder), started);
-    }
     buffer_printf(detail, "The %s is ",
                   in_force->plan.definition.is_enforced ? "enforced timetable" : "timetable in force");
     timetable_append_times(detail, &in_force->plan.definition);
     buffer_printf(detail, ", but this host has ");
     timetable_append_times(detail, own);
-    buffer_printf(detail, ". Correct the job wherever its time is wrong. If this host is right, enforce its time, "
-                          "and then also every later move: baton schedule set ");
+    buffer_printf(detail, ". Correct the job wherever its time is wrong. Under an enforced timetable, a move or "
+                          "rollback that is not declared can lose a run. "
+                          "If this host is right, declare its time: baton schedule set ");
     shell_append_word(detail, acquire->schedule_id);
     buffer_printf(detail, " --enforced");
     if (own->every_ms != 0) {

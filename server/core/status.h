@@ -162,6 +162,7 @@ struct double_runs {
     enum job_cause_kind kind; /* CAUSE_SIDES, CAUSE_RUNS_TWICE or CAUSE_NONE */
     int64_t since_wall_ms;
     struct slice holder; /* RUNS_TWICE: the host of the latest extra run */
+    bool has_two_lines;  /* `sides` are two crontab lines that all hosts have, which is only worth a note */
     size_t n_sides;
     struct side_view sides[LIMIT_SIDES];
 };

@@ -2,6 +2,7 @@ baton_room(problems
     SOURCES
         advice.c
         cluster.c
+        double_runs.c
         hold.c
         host.c
         job.c

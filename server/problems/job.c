@@ -99,6 +99,12 @@ static void note_conflicts(const struct job_status *job, struct problem_list *li
     buffer_printf(&note->text, " Compare the hosts' files, and correct the wrong one.");
 }
 
+static void note_two_lines(const struct job_status *job, struct problem_list *list)
+{
+    struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, job->id, "two_lines");
+    job_describe_two_lines(job, &note->text);
+}
+
 static void note_slow_run(const struct job_status *job, struct problem_list *list)
 {
     const struct slow_run *run = &job->notes.slow_run;
@@ -185,6 +191,9 @@ void job_add_notes(const struct job_status *job, struct problem_list *list)
 {
     if (job->notes.n_differing > 0) {
         note_conflicts(job, list);
+    }
+    if (job->double_runs.has_two_lines) {
+        note_two_lines(job, list);
     }
     if (job->notes.slow_run.duration_ms != 0) {
         note_slow_run(job, list);

@@ -12,6 +12,13 @@
 void job_add_problem(const struct job_status *job, struct problem_list *list);
 void job_add_notes(const struct job_status *job, struct problem_list *list);
 
+/* ---- double_runs.c ---- */
+
+/* These append the texts of CAUSE_SIDES, of the note for `has_two_lines`, and of CAUSE_RUNS_TWICE. */
+void job_describe_sides(const struct job_status *job, struct buffer *text);
+void job_describe_two_lines(const struct job_status *job, struct buffer *text);
+void job_describe_second_runs(const struct job_status *job, struct buffer *text);
+
 /* ---- job_advice.c ---- */
 
 /* Returns the advice for a job, also for one that is paused or about to have a problem. The caller closes the

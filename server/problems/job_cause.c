@@ -283,38 +283,6 @@ static void describe_overdue(const struct job_status *job, struct buffer *text)
     }
 }
 
-static void describe_sides(const struct job_status *job, struct buffer *text)
-{
-    const struct double_runs *found = &job->double_runs;
-    buffer_printf(text, "Its hosts disagree about the time: ");
-    for (size_t i = 0; i < found->n_sides; i++) {
-        buffer_printf(text, "%s%.*s has ",
-                      i == 0                   ? ""
-                      : i + 1 < found->n_sides ? ", "
-                                               : ", and ",
-                      SLICE_PRINT(found->sides[i].holder));
-        timetable_append_times(text, &found->sides[i].definition);
-    }
-    buffer_printf(text, ". Correct the job wherever its time is wrong. ");
-    if (job->definition.is_enforced) {
-        buffer_printf(text, "An admin has enforced ");
-        timetable_append_times(text, &job->definition);
-        buffer_printf(text, ".");
-    } else {
-        buffer_printf(text, "To rule out a wrong time at once, declare the right one with baton schedule set "
-                            "--enforced. Later moves must then be declared too.");
-    }
-}
-
-static void describe_second_runs(const struct job_status *job, struct buffer *text)
-{
-    buffer_printf(text,
-                  "It ran twice in two periods in a row, because %.*s doesn't name its firings by the timetable, ",
-                  SLICE_PRINT(job->cause.holder));
-    timetable_append_times(text, &job->definition);
-    buffer_printf(text, ". On that host, replace the occurrence with the job's cron expression.");
-}
-
 static const char *describe_cause(const struct job_status *job, struct buffer *text)
 {
     const struct job_cause *cause = &job->cause;
@@ -348,10 +316,10 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
         describe_overdue(job, text);
         return "overdue";
     case CAUSE_SIDES:
-        describe_sides(job, text);
+        job_describe_sides(job, text);
         return "timetable_outdated";
     case CAUSE_RUNS_TWICE:
-        describe_second_runs(job, text);
+        job_describe_second_runs(job, text);
         return "runs_twice";
     case CAUSE_CANNOT_START:
         if (slice_is_present(job->constraints.job)) {

@@ -366,10 +366,14 @@ enum model_news model_record_declarer(struct contract_model *model, struct contr
         least_news = NEWS_SEEN;
     }
     const struct contract_timetable before = *timetable;
+    const struct contract_definition old = entry != NULL ? entry->definition : comer.definition;
     enum model_news news = write_declarer(model, timetable, &comer, is_author);
     if (model->no_growth && model_bytes_of_declarers(timetable) > most_bytes) {
         *timetable = before;
         return least_news;
+    }
+    if (!model_say_the_same(&old, &comer.definition)) {
+        model_leave_side(model, timetable, &old, &comer.definition);
     }
     timetable->hostless_wall_ms = news == NEWS_NONE || comer.is_agent ? timetable->hostless_wall_ms : 0;
     return news == NEWS_NONE ? least_news : news;
@@ -439,6 +443,7 @@ static void withdraw_declarer(const struct contract_model *model, struct contrac
     bool was_in_force = agrees(timetable, declarer) && !timetable->definition.is_enforced;
     size_t n_for = 0;
     size_t n_against = 0;
+    const struct contract_definition old = declarer->definition;
     remove_declarer(timetable, declarer);
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         const struct contract_declarer *other = &timetable->declarers[i];
@@ -450,6 +455,7 @@ static void withdraw_declarer(const struct contract_model *model, struct contrac
             remove_declarer(timetable, &timetable->declarers[i - 1]);
         }
     }
+    model_leave_side(model, timetable, &old, NULL);
 }
 
 void model_withdraw(struct contract_model *model, struct contract_schedule *schedule,

@@ -52,6 +52,9 @@ struct contract_side {
     int64_t first_s;
     int64_t asked_s;
     int64_t next_s;
+    int64_t asked_wall_ms;
+    bool is_left;      /* its listed hosts have gone since `asked_s` */
+    bool has_returned; /* it was left at an earlier firing since `first_s` */
 };
 
 struct contract_job_list {
@@ -281,6 +284,9 @@ enum model_news model_record_declarer(struct contract_model *model, struct contr
 /* These two return sizes as the server counts them, for refusals on a full disk. */
 size_t model_bytes_of_declarers(const struct contract_timetable *timetable);
 size_t model_bytes_of_sides(const struct contract_timetable *timetable);
+/* Call this once a listed host no longer has the definition `old`. `successor` is NULL if the host has withdrawn. */
+void model_leave_side(const struct contract_model *model, struct contract_timetable *timetable,
+                      const struct contract_definition *old, const struct contract_definition *successor);
 /* Records the firing that an acquire asks for. On a full disk, the sides may not grow beyond `most_bytes`. */
 void model_record_side(struct contract_model *model, struct contract_schedule *schedule,
                        const struct contract_command *command, size_t most_bytes);

@@ -134,6 +134,33 @@ static size_t due_first(const struct contract_timetable *timetable)
     return first;
 }
 
+static bool has_missed(const struct contract_side *side, int64_t asked_s)
+{
+    return side->next_s < asked_s;
+}
+
+/* Returns the side that makes room for one whose firing at `asked_s` is asked for. */
+static size_t side_to_evict(const struct contract_model *model, const struct contract_timetable *timetable,
+                            int64_t asked_s)
+{
+    if (model->rules < 13) {
+        return due_first(timetable);
+    }
+    enum { GONE, ASKED_ONCE, ANY };
+    size_t last = MODEL_SIDES;
+    for (int wanted = GONE; last == MODEL_SIDES; wanted++) {
+        for (size_t i = 0; i < MODEL_SIDES; i++) {
+            const struct contract_side *side = &timetable->sides[i];
+            bool is_asked_once = side->first_s == side->asked_s;
+            const bool is[] = {[GONE] = has_missed(side, asked_s) || (side->is_left && !is_asked_once),
+                               [ASKED_ONCE] = is_asked_once,
+                               [ANY] = true};
+            last = is[wanted] && (last == MODEL_SIDES || side->next_s > timetable->sides[last].next_s) ? i : last;
+        }
+    }
+    return last;
+}
+
 void model_record_side(struct contract_model *model, struct contract_schedule *schedule,
                        const struct contract_command *command, size_t most_bytes)
 {
@@ -146,7 +173,7 @@ void model_record_side(struct contract_model *model, struct contract_schedule *s
     size_t i = side_of(model, timetable, command);
     bool is_known = i < n_before;
     bool evicts = i == MODEL_SIDES;
-    struct contract_side *side = &timetable->sides[evicts ? due_first(timetable) : i];
+    struct contract_side *side = &timetable->sides[evicts ? side_to_evict(model, timetable, asked_s) : i];
     const struct contract_side before = *side;
     if (is_known && asked_s <= before.asked_s && !is_ahead(model, before.asked_s)) {
         return;
@@ -155,7 +182,13 @@ void model_record_side(struct contract_model *model, struct contract_schedule *s
     *side = (struct contract_side){.definition = command->declaration.definition,
                                    .first_s = is_in_row ? before.first_s : asked_s,
                                    .asked_s = asked_s,
-                                   .next_s = command->facts.own.next_s};
+                                   .next_s = command->facts.own.next_s,
+                                   .asked_wall_ms = model->wall_ms,
+                                   .has_returned = is_in_row && (before.is_left || before.has_returned)};
+    if (strcasecmp(side->definition.timezone, timetable->definition.timezone) == 0) {
+        model_text(side->definition.timezone, timetable->definition.timezone);
+        side->definition.rule = model->rule_of(&side->definition);
+    }
     model_text(side->holder, command->body.holder);
     timetable->n_sides += !is_known && !evicts;
     if (model->no_growth && model_bytes_of_sides(timetable) > most_bytes) {
@@ -164,4 +197,27 @@ void model_record_side(struct contract_model *model, struct contract_schedule *s
         return;
     }
     model->counts.sides_evicted += evicts;
+}
+
+/* ---- leaving ---- */
+
+static bool agree(const struct contract_definition *a, const struct contract_definition *b)
+{
+    return model_say_the_same(a, b) || model_differ_only_in_marker(a, b);
+}
+
+void model_leave_side(const struct contract_model *model, struct contract_timetable *timetable,
+                      const struct contract_definition *old, const struct contract_definition *successor)
+{
+    for (struct contract_side *side = timetable->sides; side < timetable->sides + timetable->n_sides; side++) {
+        bool stays =
+            !agree(&side->definition, old) ||
+            (successor != NULL && (side->has_returned || have_same_times(model, successor, &side->definition)));
+        for (size_t i = 0; i < timetable->n_declarers; i++) {
+            const struct contract_declarer *host = &timetable->declarers[i];
+            stays |= host->name[0] != '\0' && agree(&host->definition, old) &&
+                     host->seen_wall_ms > side->asked_wall_ms - (int64_t)CONTRACT_DAY_MS;
+        }
+        side->is_left |= !stays;
+    }
 }

@@ -127,7 +127,8 @@ static void install(struct contract_model *model, struct contract_schedule *sche
         model_text(timetable->unplanned_occurrence, "");
         model_text(timetable->unplanned_holder, "");
         const struct contract_facts *facts = &command->facts;
-        int64_t late_ms = MODEL_LATE_CHANGE_MS;
+        int64_t window_ms = model->rules >= 13 ? (int64_t)command->declaration.definition.window_ms : 0;
+        int64_t late_ms = window_ms > MODEL_LATE_CHANGE_MS ? window_ms : MODEL_LATE_CHANGE_MS;
         for (size_t i = 0; i < schedule->n_firings; i++) {
             if (schedule->firings[i].planned_s > facts->instant_s && model_firing_is_granted(&schedule->firings[i])) {
                 late_ms = MODEL_CHANGE_MS;

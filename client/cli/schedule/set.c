@@ -473,7 +473,9 @@ int schedule_set(int argc, char **argv)
         {"retry-delay", 0, "DUR", "timetable: minimum time between two attempts (default: 0)",
          .duration_ms = &timetable.retry_delay_ms, .may_be_empty = true},
         {"enforced", 0, NULL,
-         "timetable: only admins can change it, and every acquire without an\noccurrence counts as the current firing",
+         "timetable: only admins can change it, and every acquire without an\noccurrence counts as the current firing; "
+         "a later move\n"
+         "or rollback that you don't declare can lose a run",
          .flag = &timetable.enforced},
         {0},
     };

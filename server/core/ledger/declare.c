@@ -1,6 +1,7 @@
 /* Applies declarations to the timetable in the draft (see declare.h). */
 #include "core/ledger/declare.h"
 
+#include "base/min_max.h"
 #include "core/ledger/cursor.h"
 #include "core/ledger/declarers.h"
 #include "core/ledger/local_time.h"
@@ -199,15 +200,20 @@ static void drop_unasked(struct lock_table *table)
 }
 
 /* Returns how long before a change of the timetable the firing at `instant_s` may lie, and still be due for the acquire
- * that makes the change. Once a later firing has been granted, a late start would only repeat the job. */
-static int64_t change_tolerance_ms(struct schedule_draft *draft, int64_t instant_s)
+ * that makes the change. Once a later firing has been granted, a late start would only repeat the job. A job with two
+ * crontab lines changes its timetable at every firing, so a longer window must count here too. */
+static int64_t change_tolerance_ms(struct lock_table *table, int64_t instant_s)
 {
+    struct schedule_draft *draft = &table->draft;
     for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s > instant_s; i++) {
         if (firing_is_granted(&draft->firings[i])) {
             return FIRING_CHANGE_MS;
         }
     }
-    return FIRING_LATE_CHANGE_MS;
+    if (table->numbers.rules_version < RULES_VERSION_CHANGE_WINDOWS) {
+        return FIRING_LATE_CHANGE_MS;
+    }
+    return MAX(FIRING_LATE_CHANGE_MS, (int64_t)draft->image.timetable.definition.window_ms);
 }
 
 static void note_change_of_instants(struct lock_table *table, const struct firing_facts *facts)
@@ -221,7 +227,7 @@ static void note_change_of_instants(struct lock_table *table, const struct firin
     bool is_firing_due =
         table->numbers.rules_version >= RULES_VERSION_OUTDATED_HOSTS && firing_facts_hold(&table->draft.image, facts) &&
         facts->is_planned &&
-        facts->instant_s * 1000 >= table->numbers.wall_ms - change_tolerance_ms(&table->draft, facts->instant_s);
+        facts->instant_s * 1000 >= table->numbers.wall_ms - change_tolerance_ms(table, facts->instant_s);
     timetable->changed_firing_s = is_firing_due ? facts->instant_s : 0;
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         table->draft.declarers[i].is_outdated = false; /* the host may have the new times */

@@ -48,8 +48,10 @@ static bool is_lacked(const struct timetable_image *timetable, const struct firi
     return has_own_firing(facts) && facts->gap.hash == timetable_instants_hash(&timetable->definition);
 }
 
-/* Whether the timetable in force has just run the job, and did so in the period before, too. One run alone may be the
- * work of a stray host. */
+/* This function and the next only replay log entries of release 1.2.0, which refused a host that kept asking just after
+ * a run at another time. Later leaders leave `earlier_s` 0, so the result is false for their entries.
+ *
+ * Whether the timetable in force has just run the job, and did so in the period before, too. */
 static bool has_just_run(struct schedule_draft *draft, const struct firing_facts *facts)
 {
     const struct firing_gap *gap = &facts->gap;
@@ -63,7 +65,7 @@ static bool has_just_run(struct schedule_draft *draft, const struct firing_facts
     return latest != NULL && (latest->state == FIRING_RUNNING || latest->state == FIRING_SUCCEEDED);
 }
 
-/* Whether a host has also asked for the declared timetable's previous firing. If not, the job may have been moved. */
+/* Whether a host has also asked for the declared timetable's previous firing. */
 static bool has_asked_before(const struct timetable_image *timetable, const struct put_timetable_command *command)
 {
     size_t place = find_side(timetable, &command->declaration.definition);
@@ -123,16 +125,49 @@ bool sides_would_record(const struct lock_table *table, const struct put_timetab
            is_far_ahead(timetable->sides[place].asked_s, wall_ms); /* the clock has gone back */
 }
 
-/* Returns a free place for a new side, or else that of the side whose next firing is earliest. If the hosts of any
- * side have stopped asking, that is such a side. */
-static size_t find_room(const struct timetable_image *timetable)
+/* How much status needs a side to report a lasting disagreement, from least to most. */
+enum side_worth {
+    WORTH_NOTHING,  /* hosts have stopped asking for it */
+    WORTH_UNPROVEN, /* hosts have asked for only one firing, which a trial or a stray host does too */
+    WORTH_PROVEN,
+};
+
+/* `now_s` is the firing for which a host is asking. A side that was asked for once and then left may be one of its
+ * host's several lines, and so may still return. */
+static enum side_worth side_worth(const struct side_image *side, int64_t now_s)
 {
+    if (side->next_s < now_s) {
+        return WORTH_NOTHING;
+    }
+    if (side->first_s == side->asked_s) {
+        return WORTH_UNPROVEN;
+    }
+    return side->presence == SIDE_LEFT ? WORTH_NOTHING : WORTH_PROVEN;
+}
+
+/* Whether side `a` makes room for a new one before side `b` does. Among sides of equal worth, the one that is due last
+ * goes first. The others then stay until they are asked for again, however many times the hosts have. */
+static bool yields_before(const struct lock_table *table, const struct side_image *a, const struct side_image *b,
+                          int64_t now_s)
+{
+    if (table->numbers.rules_version < RULES_VERSION_KEPT_SIDES) {
+        return a->next_s < b->next_s;
+    }
+    enum side_worth worth_a = side_worth(a, now_s);
+    enum side_worth worth_b = side_worth(b, now_s);
+    return worth_a != worth_b ? worth_a < worth_b : a->next_s > b->next_s;
+}
+
+/* Returns a free place for a new side, or else that of the side which it replaces. */
+static size_t find_room(const struct lock_table *table, int64_t now_s)
+{
+    const struct timetable_image *timetable = &table->draft.image.timetable;
     if (timetable->n_sides < LIMIT_SIDES) {
         return timetable->n_sides;
     }
     size_t place = 0;
     for (size_t i = 1; i < timetable->n_sides; i++) {
-        place = timetable->sides[i].next_s < timetable->sides[place].next_s ? i : place;
+        place = yields_before(table, &timetable->sides[i], &timetable->sides[place], now_s) ? i : place;
     }
     return place;
 }
@@ -186,7 +221,7 @@ bool sides_record(struct lock_table *table, const struct table_handle *handle, b
     }
     size_t n_before = timetable->n_sides;
     size_t found = find_side(timetable, &command->declaration.definition);
-    size_t place = found != NO_SIDE ? found : find_room(timetable);
+    size_t place = found != NO_SIDE ? found : find_room(table, command->facts.own.instant_s);
     const struct side_image replaced = place < n_before ? draft->sides[place] : (struct side_image){0};
     draft->sides[place] = side_after(table, command, place, found != NO_SIDE ? &replaced : NULL);
     timetable->n_sides = MAX(n_before, place + 1);

@@ -1,10 +1,8 @@
-/* sides: keeps a job from running twice in a period while its hosts declare different times. Private to core. Since
- * feature version 12.
+/* sides: handles a job whose hosts declare different times. Private to core. Since feature version 12.
  *
- * Hosts declare their timetable with every acquire, and the table can't know which of two timetables is right. So the
- * host that is due first runs the job. Its acquire brings its timetable into force, and a host that is due shortly
- * afterwards is refused. A refusal always rests on a run that has started, never on one that is expected. Host names
- * play no part in it, because containers change theirs.
+ * Hosts declare their timetable with every acquire. The table can't know whether other times are a mistake, a move or
+ * a second crontab line, so each acquire brings its own times into force. Only an enforced timetable refuses other
+ * times. Host names play no part in this, because containers change theirs.
  *
  * A *side* is a timetable for whose firings hosts have asked (`struct side_image`). The sides tell a lasting
  * disagreement from a move, and status reports that disagreement (status/double_runs.c).

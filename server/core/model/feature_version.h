@@ -161,8 +161,8 @@
 #define RULES_VERSION_PAUSED_PARENTS     11u
 /* A participant's first reported stage is stored even if its acquire is refused early, as for a pause. */
 #define RULES_VERSION_FIRST_STAGES       11u
-/* Of hosts that declare different times, the one that is due first runs the job (ledger/sides.h). This replaces the
- * outdated hosts of version 11. */
+/* The table records the times for which a job's hosts ask, and an acquire brings its own times into force
+ * (ledger/sides.h). This replaces the outdated hosts of version 11. */
 #define RULES_VERSION_SIDES              12u
 /* An acquire or a renewal whose TTL is too short only for the policy gets the minimum TTL instead of a refusal. */
 #define RULES_VERSION_LENGTHENED_TTLS    12u
@@ -183,6 +183,8 @@
 /* When a job has more sides than the table stores, a new side doesn't replace the one that is due next
  * (ledger/sides.c). */
 #define RULES_VERSION_KEPT_SIDES         13u
+/* An acquire that changes the timetable may be as late for its firing as the window allows, also by over an hour. */
+#define RULES_VERSION_CHANGE_WINDOWS     13u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

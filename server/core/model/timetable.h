@@ -116,10 +116,11 @@ struct own_firing {
 /* The gap between two firings of the timetable in force, into which an acquire's own firing falls. All zero: the
  * timetable in force has that firing too, or the acquire has none. */
 struct firing_gap {
-    uint64_t hash;     /* timetable_instants_hash of the timetable in force, before the declaration is applied */
-    int64_t earlier_s; /* the firing before `start_s`; 0: none */
-    int64_t start_s;   /* 0: none */
-    int64_t end_s;     /* FIRING_NEVER_S: none */
+    uint64_t hash; /* timetable_instants_hash of the timetable in force, before the declaration is applied */
+    /* The firing before `start_s`. Only a leader of release 1.2.0 sets it (ledger/sides.c); otherwise it is 0. */
+    int64_t earlier_s;
+    int64_t start_s; /* 0: none */
+    int64_t end_s;   /* FIRING_NEVER_S: none */
 };
 
 /* The results of evaluating a timetable. The leader writes them into a command when it puts the command into a log

@@ -175,7 +175,7 @@ uint64_t job_find_seen_token(struct lock_table *table, struct slice id);
 void job_find_notes(struct derivation *derivation, const struct job_history *history, struct job_notes *notes);
 void notes_name_differing(struct job_notes *notes, struct slice host);
 /* Whether the draft has a note. It does not look for differences between the participants of a rolling job. */
-bool job_may_have_notes(struct derivation *derivation, const struct job_history *history);
+bool job_may_have_notes(struct derivation *derivation, const struct job_status *status);
 
 /* ---- script_mistakes.c ---- */
 

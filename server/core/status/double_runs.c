@@ -4,6 +4,7 @@
  *
  * Both problems end by themselves once the request that would repeat them is overdue. */
 #include "base/min_max.h"
+#include "core/ledger/declarers.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 
@@ -29,9 +30,20 @@ static bool sides_disagree(struct derivation *derivation, const struct side_imag
            is_still_asked_for(derivation, &sides[a]) && is_still_asked_for(derivation, &sides[b]);
 }
 
+/* Whether the two sides that disagree are two crontab lines which all hosts have. A side has returned if its hosts have
+ * gone on to the other times, and come back. Lines of one crontab share their zone, and an enforced timetable refuses
+ * one of them. */
+static bool are_two_lines(const struct lock_table *table, const struct side_image *a, const struct side_image *b)
+{
+    return a->presence == SIDE_RETURNED && b->presence == SIDE_RETURNED &&
+           slice_equal(a->definition.timezone, b->definition.timezone) &&
+           !table->draft.image.timetable.definition.is_enforced && !declarers_disagree(table);
+}
+
 static void find_sides(struct derivation *derivation, struct double_runs *found)
 {
     const struct timetable_image *timetable = &derivation->table->draft.image.timetable;
+    const struct side_image *disagreeing[LIMIT_SIDES];
     for (size_t a = 0; a < timetable->n_sides; a++) {
         const struct side_image *side = &timetable->sides[a];
         bool disagrees = false;
@@ -39,10 +51,14 @@ static void find_sides(struct derivation *derivation, struct double_runs *found)
             disagrees = sides_disagree(derivation, timetable->sides, a, b);
         }
         if (disagrees) {
-            found->kind = CAUSE_SIDES;
+            disagreeing[found->n_sides] = side;
             found->since_wall_ms = MAX(found->since_wall_ms, side->first_s * 1000);
             found->sides[found->n_sides++] = (struct side_view){side->definition, side->holder};
         }
+    }
+    found->has_two_lines = found->n_sides == 2 && are_two_lines(derivation->table, disagreeing[0], disagreeing[1]);
+    if (found->n_sides > 0 && !found->has_two_lines) {
+        found->kind = CAUSE_SIDES;
     }
 }
 

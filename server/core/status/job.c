@@ -178,6 +178,8 @@ static bool describe_rolling(struct derivation *derivation, const struct job_sum
         return false;
     }
     participant_walk_held(&(struct participant_walk){.job = summary->walk.job}, derivation, add_part_holders, status);
+    (void)table_open_draft(derivation->table, status->id);
+    job_find_double_runs(derivation, &status->double_runs); /* among the hosts that use plain JOB */
     (void)table_open_draft(derivation->table, name_copy_get(&summary->typical));
     describe_definition(derivation->table, status);
     status->state = tally_state(&summary->tally);

@@ -59,14 +59,15 @@ void job_find_notes(struct derivation *derivation, const struct job_history *his
     job_find_script_mistakes(derivation->table, notes);
 }
 
-bool job_may_have_notes(struct derivation *derivation, const struct job_history *history)
+bool job_may_have_notes(struct derivation *derivation, const struct job_status *status)
 {
     const struct schedule_image *image = &derivation->table->draft.image;
     struct slice names[LIMIT_DECLARERS];
     struct job_notes notes = {0};
-    job_find_notes(derivation, history, &notes);
+    job_find_notes(derivation, &status->history, &notes);
     job_find_differing(derivation->table, image->id, &notes);
     return notes.n_differing > 0 || notes.slow_run.duration_ms != 0 || notes.outlived_lock.duration_ms != 0 ||
            notes.closed_s != 0 || notes.long_lock.newest.length_ms != 0 || notes.early_lead_ms != 0 ||
+           status->double_runs.has_two_lines ||
            (image->has_timetable && timetable_conflicts(derivation->table, image, names) > 0);
 }

@@ -93,7 +93,7 @@ static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct stat
         flags = overdue_derive(&derivation, &status.overdue) | (is_job ? unknown_flag(&status) : 0);
     }
     int64_t problem_wall_ms = is_job && status.history.problem_wall_ms > 0 ? status.history.problem_wall_ms : 0;
-    bool may_have_notes = is_job && job_may_have_notes(&derivation, &status.history);
+    bool may_have_notes = is_job && job_may_have_notes(&derivation, &status);
     uint64_t early_ms = 2 * (uint64_t)CLOCK_SHIFT_MS;
     uint64_t until_s = derivation.until_ms > early_ms ? (derivation.until_ms - early_ms) / 1000 : 0;
     *entry = (struct status_entry){.until_s = capped(until_s, UNTIL_S_MAX) & UNTIL_S_MAX,

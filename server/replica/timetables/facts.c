@@ -93,10 +93,8 @@ static void resolve_gap(struct replica *replica, struct replica_wall_time now, c
         timetable_fires_at(&timetable, own_s)) {
         return;
     }
-    int64_t start_s = timetables_previous_s(&timetable, own_s);
     facts->gap = (struct firing_gap){.hash = stored->hash,
-                                     .earlier_s = timetables_previous_s(&timetable, start_s),
-                                     .start_s = start_s,
+                                     .start_s = timetables_previous_s(&timetable, own_s),
                                      .end_s = timetables_next_s(&timetable, own_s)};
 }
 

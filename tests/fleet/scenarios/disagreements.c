@@ -1,5 +1,5 @@
-/* A job's hosts disagree about its time: who runs it, who is refused, and what status says. random_moves.c has random
- * histories. */
+/* A job's hosts have different times, or several lines: when the job runs, and what status says. random_moves.c has
+ * random histories. */
 #include <sys/param.h>
 
 #include "scenario.h"
@@ -49,20 +49,14 @@ static const char *cause(const char *key)
     return json_text(json_object_get(http("GET /status/job"), "cause"), key);
 }
 
-/* Host a has minute 0 and host b minute 10, and both have run the job in the first hour. */
-static void double_first_hour(void)
+/* Host a has minute 0 and host b minute 10. Plays two hours, at the end of which that is a problem. */
+static void disagree_until_0410(void)
 {
     expect_int(run_at("03:00", "a", HOURLY), 201);
     expect_int(run_at("03:10", "b", AT_MINUTE("10")), 201);
-}
-
-/* Goes on until b is first refused. */
-static void disagree_until_0410(void)
-{
-    double_first_hour();
     expect_int(run_at("04:00", "a", HOURLY), 201);
     expect_json(http("GET /status/job"), "{'state': 'ok'}");
-    expect_int(run_at("04:10", "b", AT_MINUTE("10")), 422);
+    expect_int(run_at("04:10", "b", AT_MINUTE("10")), 201);
     expect_json(http("GET /status/job"), DISAGREEMENT);
 }
 
@@ -87,55 +81,29 @@ SCENARIO(the_note_says_so_if_a_differing_declaration_names_no_host)
     expect_contains(baton_ok("status job"), "constraint that was declared without a host differs");
 }
 
-/* ---- whoever is due first runs the job ---- */
+/* ---- the job runs at every time that a host has ---- */
 
-SCENARIO_WITH_NODES(the_later_time_is_refused_whatever_its_hosts_are_called_and_changes_nothing, 3)
+SCENARIO_WITH_NODES(both_times_run_whatever_their_hosts_are_called, 3)
 {
     disagree_until_0410();
-    expect_int(run_at("04:10", "a", AT_MINUTE("10")), 422);
-    expect_json(timetable_of("job"), "{" HOURLY "}");
     node_kill(cluster_leader());
     expect_int(run_at("05:00", "c", HOURLY), 201);
-    expect_int(run_at("05:10", "d", AT_MINUTE("10")), 422); /* the refused request at 04:10 counts as asking */
+    expect_int(run_at("05:10", "d", AT_MINUTE("10")), 201);
+    expect_int(run_at("05:10", "a", AT_MINUTE("10")), 409);
     expect_json(http("GET /status/job"), DISAGREEMENT);
 }
 
-SCENARIO(baton_run_is_told_who_ran_the_job_and_when)
-{
-    double_first_hour();
-    expect_int(run_at("04:00", "early-bird", HOURLY), 201);
-    const struct process *refused = baton_run_at("04:10", "b", "10 * * * *");
-    expect_int(refused->exit_code, 64);
-    expect_contains(errors_of(refused), "early-bird");
-    expect_contains(errors_of(refused), "04:00");
-    expect_no_runs();
-}
-
-SCENARIO(a_run_that_is_under_way_refuses_the_later_time_until_it_fails)
-{
-    double_first_hour();
-    advance_to("04:00:01");
-    expect_int(ask("a", HOURLY), 201);
-    expect_int(run_at("04:10", "b", AT_MINUTE("10")), 422);
-    release("failed");
-    expect_int(run_at("04:10", "b", AT_MINUTE("10")), 201);
-    expect_json(timetable_of("job"), "{" AT_MINUTE("10") "}");
-}
-
-SCENARIO(the_later_time_runs_the_job_when_the_earlier_one_is_drained_or_gone)
+SCENARIO(runs_at_different_times_do_not_overlap)
 {
     disagree_until_0410();
-    baton_ok("drain a --for 1h");
-    expect_int(run_at("05:00", "a", HOURLY), 409);
+    advance_to("05:00:01");
+    expect_int(ask("a", HOURLY), 201);
+    expect_int(run_at("05:10", "b", AT_MINUTE("10")), 409);
+    release("succeeded");
     expect_int(run_at("05:10", "b", AT_MINUTE("10")), 201);
-    expect_int(run_at("06:00", "a", HOURLY), 201);
-    expect_int(run_at("06:10", "b", AT_MINUTE("10")), 201); /* 05:00 was not granted */
-    expect_int(run_at("07:00", "a", HOURLY), 201);
-    expect_int(run_at("07:10", "b", AT_MINUTE("10")), 422);
-    expect_int(run_at("08:10", "b", AT_MINUTE("10")), 201);
 }
 
-SCENARIO(one_run_of_a_stray_refuses_nobody)
+SCENARIO(one_run_of_a_stray_is_no_problem)
 {
     expect_int(run_at("03:10", "b", AT_MINUTE("10")), 201);
     expect_int(run_at("04:00", "stray", HOURLY), 201);
@@ -144,49 +112,7 @@ SCENARIO(one_run_of_a_stray_refuses_nobody)
     expect_json(http("GET /status/job"), "{'state': 'ok'}");
 }
 
-SCENARIO(a_time_that_nobody_asked_for_in_the_last_period_is_a_move)
-{
-    disagree_until_0410();
-    expect_int(run_at("05:00", "a", HOURLY), 201);
-    expect_int(run_at("06:00", "a", HOURLY), 201);
-    expect_int(run_at("06:10", "b", AT_MINUTE("10")), 201);
-    expect_json(timetable_of("job"), "{" AT_MINUTE("10") "}");
-}
-
-SCENARIO(half_a_period_after_a_run_is_refused)
-{
-    expect_int(run_at("03:00", "a", HOURLY), 201);
-    expect_int(run_at("03:30", "b", AT_MINUTE("30")), 201);
-    expect_int(run_at("04:00", "a", HOURLY), 201);
-    expect_int(run_at("04:30", "b", AT_MINUTE("30")), 422);
-}
-
-SCENARIO(more_than_half_a_period_after_a_run_is_due_first)
-{
-    expect_int(run_at("03:00", "a", HOURLY), 201);
-    expect_int(run_at("03:31", "b", AT_MINUTE("31")), 201);
-    expect_int(run_at("04:00", "a", HOURLY), 201);
-    expect_int(run_at("04:31", "b", AT_MINUTE("31")), 201);
-    expect_int(run_at("05:00", "a", HOURLY), 422);
-}
-
-SCENARIO(the_period_is_no_longer_than_the_gap_in_the_requests_own_timetable)
-{
-    expect_int(run_at("03:00", "a", HOURLY), 201);
-    expect_int(run_at("03:50", "b", AT_MINUTE("20,50")), 201);
-    expect_int(run_at("04:00", "a", HOURLY), 201);
-    expect_int(run_at("04:20", "b", AT_MINUTE("20,50")), 201);
-}
-
-SCENARIO(the_period_is_no_longer_than_the_gap_in_the_timetable_in_force)
-{
-    expect_int(run_at("03:20", "b", AT_MINUTE("20")), 201);
-    expect_int(run_at("03:30", "a", AT_MINUTE("0,30")), 201);
-    expect_int(run_at("04:00", "a", AT_MINUTE("0,30")), 201);
-    expect_int(run_at("04:20", "b", AT_MINUTE("20")), 201);
-}
-
-SCENARIO(a_firing_that_both_timetables_have_is_never_refused)
+SCENARIO(a_firing_that_both_timetables_have_runs_once)
 {
     expect_int(run_at("03:00", "a", HOURLY), 201);
     expect_int(run_at("03:10", "b", AT_MINUTE("0,10")), 201);
@@ -202,21 +128,6 @@ SCENARIO(an_acquire_brings_its_times_into_force_even_without_replace_but_a_put_d
     expect_json(timetable_of("job"), "{" HOURLY "}");
     expect_int(run_at("03:10", "b", AT_MINUTE("10") ", 'replace': false"), 201);
     expect_json(timetable_of("job"), "{" AT_MINUTE("10") "}");
-}
-
-SCENARIO(a_refused_host_can_put_its_timetable)
-{
-    disagree_until_0410();
-    http("PUT /schedules/job/timetable {'holder': 'b', " AT_MINUTE("10") "}");
-    expect_json(timetable_of("job"), "{" AT_MINUTE("10") "}");
-}
-
-SCENARIO(a_refused_host_gets_a_trigger)
-{
-    disagree_until_0410();
-    const char *trigger = trigger_job("job");
-    expect_int(run_at("04:11", "b", AT_MINUTE("10")), 201);
-    expect_firing("job", trigger, "{'state': 'succeeded'}");
 }
 
 SCENARIO(a_script_that_sleeps_first_gets_the_first_firing_of_its_new_time)
@@ -236,6 +147,122 @@ SCENARIO(the_turns_of_a_rolling_job_run_at_each_hosts_own_time)
     expect_int(execution_count("work"), 6);
 }
 
+/* ---- several lines on each host ---- */
+
+#define HALF_PAST AT_MINUTE("30")
+#define BOTH      "'cron': '0 * * * *; 30 * * * *'"
+
+/* Hosts a and b both start a line, and one of them runs the job. */
+static void both_start(const char *time, const char *timetable)
+{
+    expect_int(run_at(time, "a", timetable), 201);
+    expect_int(run_at(time, "b", timetable), 409);
+}
+
+/* Plays two hours of a job that is due on the hour and, by the timetable `second`, at half past. */
+static void play_two_lines(const char *second)
+{
+    for (int hour = 3; hour <= 4; hour++) {
+        both_start(format("0%d:00", hour), HOURLY);
+        expect_json(http("GET /status/job"), "{'state': 'ok', 'notes': []}");
+        both_start(format("0%d:30", hour), second);
+    }
+}
+
+SCENARIO(two_lines_are_ok_and_a_note_gives_their_list)
+{
+    play_two_lines(HALF_PAST);
+    expect_json(http("GET /status/job"), "{'state': 'ok'}");
+    expect_json(http("GET /status"), "{'notes': [{'name': 'job', 'code': 'two_lines'}]}");
+    expect_contains(baton_ok("status job"), "--cron '0 * * * *; 30 * * * *'");
+
+    both_start("05:00", BOTH);
+    both_start("05:30", BOTH);
+    expect_json(http("GET /status/job"), "{'state': 'ok', 'notes': []}");
+}
+
+SCENARIO(two_lines_in_different_zones_are_a_problem)
+{
+    play_two_lines(HOURLY ", 'timezone': 'Asia/Kolkata'");
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+    expect_int(count_of(cause("text"), "* * *; "), 0); /* a list has only one zone */
+}
+
+SCENARIO(two_lines_are_a_problem_once_one_is_enforced)
+{
+    play_two_lines(HALF_PAST);
+    baton_ok("schedule set job --cron '30 * * * *' --timezone UTC --enforced");
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+}
+
+SCENARIO(two_lines_are_a_problem_once_each_host_keeps_only_one)
+{
+    play_two_lines(HALF_PAST);
+    for (int hour = 5; hour <= 6; hour++) {
+        expect_int(run_at(format("0%d:00", hour), "a", HOURLY), 201);
+        expect_int(run_at(format("0%d:30", hour), "b", HALF_PAST), 201);
+    }
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+}
+
+SCENARIO(two_lines_in_pods_all_run_and_are_a_problem)
+{
+    for (int hour = 3; hour <= 5; hour++) {
+        expect_int(run_at(format("0%d:00", hour), format("first-%d", hour), HOURLY), 201);
+        expect_int(run_at(format("0%d:30", hour), format("second-%d", hour), HALF_PAST), 201);
+    }
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+}
+
+/* Each of these requests changes the timetable, two hours after its firing. */
+SCENARIO(two_lines_that_sleep_for_hours_both_run_within_their_window)
+{
+    static const char *const lines[] = {"'cron': '0 3,11 * * *', 'window_ms': 10800000",
+                                        "'cron': '0 7,15 * * *', 'window_ms': 10800000"};
+    expect_int(run_at("05:00", "a", lines[0]), 201);
+    expect_int(run_at("09:00", "a", lines[1]), 201);
+    expect_int(run_at("13:00", "a", lines[0]), 201);
+    expect_json(http("GET /status/job"), "{'state': 'ok'}");
+    expect_int(run_at("18:01", "a", lines[1]), 409);
+}
+
+SCENARIO(three_lines_all_run_and_are_a_problem)
+{
+    for (int hour = 3; hour <= 5; hour++) {
+        both_start(format("0%d:00", hour), HOURLY);
+        both_start(format("0%d:10", hour), AT_MINUTE("10"));
+        both_start(format("0%d:20", hour), AT_MINUTE("20"));
+    }
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+    expect_contains(cause("text"), "--cron '0 * * * *; 10 * * * *; 20 * * * *'");
+}
+
+/* Each host declares other times before its first line is due again, but has not moved. */
+SCENARIO(seven_hosts_with_two_lines_of_their_own_are_a_problem_in_the_second_period)
+{
+    for (int hour = 3; hour <= 4; hour++) {
+        for (int line = 0; line < 14; line++) {
+            const char *timetable = format(AT_MINUTE("%d"), line);
+            expect_int(run_at(format("0%d:%02d", hour, line), format("host-%d", line % 7), timetable), 201);
+        }
+    }
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+}
+
+/* For that option, `baton run` sends its timetable in a PUT before it asks. If the PUT changed the times, a firing of
+ * over a minute ago would no longer be due. */
+SCENARIO(two_lines_with_expected_every_both_run_after_a_sleep)
+{
+    program_install("a", "task", MINUTE_MS, 0);
+    for (int line = 0; line < 6; line++) {
+        const int minute = line % 2 * 30;
+        advance_to(format("0%d:%02d", 3 + line / 2, minute + 10));
+        process_wait(baton_start("a", "run job --cron '%d * * * *' --timezone UTC --expected-every 2h -- task", minute),
+                     2 * MINUTE_MS);
+    }
+    expect_int(execution_count("task"), 6);
+}
+
 /* ---- an enforced timetable ---- */
 
 SCENARIO(an_enforced_timetable_refuses_other_times_unless_its_last_firing_was_not_granted)
@@ -249,6 +276,17 @@ SCENARIO(an_enforced_timetable_refuses_other_times_unless_its_last_firing_was_no
     expect_int(baton_run_at("06:00", "old", "0 * * * *")->exit_code, 64);
     expect_runs("job 03:10 on new at 03:10", "job 05:00 on old at 05:00", "job 05:10 on new at 05:10");
     expect_json(timetable_of("job"), "{" AT_MINUTE("10") ", 'enforced': true}");
+}
+
+SCENARIO(a_refused_host_is_told_both_times_and_gets_a_trigger)
+{
+    baton_ok("schedule set job --cron '0 * * * *' --timezone UTC --enforced");
+    expect_int(run_at("03:00", "a", HOURLY), 201);
+    const char *errors = errors_of(baton_run_at("03:10", "b", "10 * * * *"));
+    expect_contains(errors, "The enforced timetable is '0 * * * *' in UTC, but this host has '10 * * * *' in UTC.");
+    const char *trigger = trigger_job("job");
+    expect_int(run_at("03:11", "b", AT_MINUTE("10")), 201);
+    expect_firing("job", trigger, "{'state': 'succeeded'}");
 }
 
 SCENARIO(a_job_whose_hosts_all_ignore_the_enforced_timetable_keeps_running)
@@ -284,13 +322,23 @@ SCENARIO(an_enforced_timetable_grants_the_firings_that_other_times_share_with_it
 SCENARIO(the_problem_names_both_times_and_outlasts_a_change_of_the_timetable)
 {
     disagree_until_0410();
-    expect_contains(cause("text"), "'0 * * * *'");
-    expect_contains(cause("text"), "'10 * * * *'");
+    expect_contains(cause("text"), "a has '0 * * * *' in UTC, and b has '10 * * * *' in UTC");
+    expect_contains(cause("text"), "--cron '0 * * * *; 10 * * * *'");
     expect_contains(output_of(baton("status job")), "--enforced");
     baton_ok("schedule set job --cron '10 * * * *' --timezone UTC");
     expect_json(http("GET /status/job"), DISAGREEMENT);
     baton_ok("schedule set job --cron '40 * * * *' --timezone UTC");
     expect_json(http("GET /status/job"), DISAGREEMENT);
+}
+
+SCENARIO(the_problem_names_the_times_of_plain_hosts_beside_a_rolling_job)
+{
+    agent_start("c", "jobs: [{job: job, hosts: each, cron: '30 * * * *', shell: work 1m}]");
+    for (int hour = 3; hour <= 4; hour++) {
+        expect_int(run_at(format("0%d:00", hour), "a", HOURLY), 201);
+        expect_int(run_at(format("0%d:10", hour), "b", AT_MINUTE("10")), 201);
+    }
+    expect_contains(cause("text"), "a has '0 * * * *' in UTC, and b has '10 * * * *' in UTC");
 }
 
 SCENARIO(the_problem_ends_when_one_side_stays_silent)
@@ -306,7 +354,7 @@ SCENARIO(the_problem_ends_when_one_side_stays_silent)
 SCENARIO(the_problem_ends_when_all_hosts_of_one_side_have_withdrawn)
 {
     disagree_until_0410();
-    expect_int(run_at("04:10", "c", AT_MINUTE("10")), 422);
+    expect_int(run_at("04:10", "c", AT_MINUTE("10")), 409);
     http("DELETE /schedules/job/timetable?holder=b");
     expect_json(http("GET /status/job"), DISAGREEMENT);
     http("DELETE /schedules/job/timetable?holder=c");
@@ -319,14 +367,13 @@ SCENARIO(the_problem_ends_when_all_hosts_of_one_side_declare_the_other_times)
     struct agent *b = agent_start("b", JOB("10 * * * *"));
     struct agent *c = agent_start("c", JOB("10 * * * *"));
     advance_to("04:15");
-    expect_int(count_of(log_of(b), "level=error"), 1);
     agent_reload(b, JOB("0 * * * *"));
     expect_json(http("GET /status/job"), DISAGREEMENT);
     agent_reload(c, JOB("0 * * * *"));
     expect_json(http("GET /status/job"), "{'state': 'ok'}");
 }
 
-SCENARIO(an_hourly_and_a_daily_line_are_a_problem_although_nobody_is_refused)
+SCENARIO(an_hourly_and_a_daily_line_on_different_hosts_are_a_problem)
 {
     for (int hour = 3; hour <= 28; hour++) {
         const char *time = format("%02d:00%s", hour % 24, hour < 24 ? "" : "+1d");
@@ -363,21 +410,6 @@ SCENARIO(a_host_that_names_its_firings_in_another_way_is_a_problem_in_the_second
     expect_int(run_at("03:00+2d", "a", AT_3), 201);
     expect_int(run_at("03:00+3d", "a", AT_3), 201);
     expect_json(http("GET /status/job"), "{'state': 'ok'}");
-}
-
-/* For that option, `baton run` sends its timetable in a PUT before it asks. */
-SCENARIO(a_later_host_with_expected_every_is_refused_too)
-{
-    program_install("a", "task", MINUTE_MS, 0);
-    program_install("b", "task", MINUTE_MS, 0);
-    for (int hour = 3; hour <= 6; hour++) {
-        advance_to(format("0%d:10", hour));
-        process_wait(baton_start("a", "run job --cron '10 * * * *' --timezone UTC -- task"), 2 * MINUTE_MS);
-        advance_to(format("0%d:20", hour));
-        process_wait(baton_start("b", "run job --cron '20 * * * *' --timezone UTC --expected-every 2h -- task"),
-                     2 * MINUTE_MS);
-    }
-    expect_int(execution_count("task"), 5); /* both hosts in the first hour, and then only a */
 }
 
 /* ---- agents ---- */
@@ -451,13 +483,13 @@ SCENARIO(a_standby_retries_just_after_an_enforced_move)
     retry_after_schedule_set("--enforced");
 }
 
-SCENARIO(of_three_timetables_the_first_runs_the_job)
+SCENARIO(three_agents_with_different_times_each_run_the_job)
 {
     agent_start("a", JOB("0 * * * *"));
     agent_start("b", JOB("10 * * * *"));
     agent_start("c", JOB("20 * * * *"));
-    advance_to("06:25");
+    advance_to("04:25");
     expect_runs("job 03:00 on a at 03:00", "job 03:10 on b at 03:10", "job 03:20 on c at 03:20",
-                "job 04:00 on a at 04:00", "job 05:00 on a at 05:00", "job 06:00 on a at 06:00");
+                "job 04:00 on a at 04:00", "job 04:10 on b at 04:10", "job 04:20 on c at 04:20");
     expect_json(http("GET /status/job"), DISAGREEMENT);
 }

@@ -1,16 +1,22 @@
 /* Random histories of a job whose hosts change its time. Each seed is another history, and `--seeds N` plays N of them.
  *
- * The checks know only which hosts were due in which minute, and what really ran. So a firing that is lost for any
- * reason counts as refused. Minute 0 is 03:00. Hosts ask as a minute begins, and are changed 20 s later. */
+ * The checks know only which hosts were due in which minute, and what really ran. In every history, the job must run
+ * exactly once in each minute in which an undrained host is due. Minute 0 is 03:00. Hosts ask as a minute begins, and are changed 20 s later. */
 #include <string.h>
 #include <sys/param.h>
 
 #include "harness/harness.h"
 
-enum { HOSTS_MAX = 6, TIMETABLES = 4, MINUTES_MAX = 512 };
+enum { HOSTS_MAX = 20, TIMETABLES = 4, LINES_MAX = 2, MINUTES_MAX = 512 };
 
 /* A timetable: bit N stands for minute N of every hour. */
 typedef uint64_t times_t;
+
+/* The job as a host has it. */
+struct crontab {
+    times_t lines[LINES_MAX]; /* 0: there is no second line */
+    bool passes_list;         /* each line passes the times of both, instead of only its own */
+};
 
 enum client {
     CLIENT_NONE,   /* the place of this host is free */
@@ -22,7 +28,7 @@ enum client {
 struct member {
     enum client client;
     const char *name;
-    times_t times;
+    struct crontab crontab;
     bool is_ephemeral;    /* it has a new name for every run */
     bool keeps_timetable; /* it asks not to replace another timetable */
     bool is_stray;        /* it is scrapped after its next request */
@@ -39,8 +45,6 @@ static struct {
     bool job_fails;
     int executions_seen;
     int runs[MINUTES_MAX]; /* by the minute for which they were planned */
-    bool has_failed[MINUTES_MAX];
-    int refusals;
     struct buffer story;
 } history;
 
@@ -77,15 +81,6 @@ static bool times_have(times_t times, int minute)
     return (times >> ((minute % 60 + 60) % 60) & 1) != 0;
 }
 
-/* Returns the nearest firing after (`step` 1) or before (`step` -1) the minute. */
-static int times_find(times_t times, int minute, int step)
-{
-    do {
-        minute += step;
-    } while (!times_have(times, minute));
-    return minute;
-}
-
 static times_t times_every(int period, int offset)
 {
     times_t times = 0;
@@ -117,6 +112,35 @@ static times_t times_draw(int period)
     return chance(20) ? times | times_every(15, draw(0, 59)) : times;
 }
 
+static struct crontab one_line(times_t times)
+{
+    return (struct crontab){.lines = {times}};
+}
+
+/* With so few timetables, many moves are rollbacks. */
+static struct crontab crontab_draw(void)
+{
+    const int first = draw(0, chance(50) ? 1 : TIMETABLES - 1);
+    struct crontab crontab = one_line(history.timetables[first]);
+    if (chance(30)) {
+        crontab.lines[1] = history.timetables[(first + draw(1, TIMETABLES - 1)) % TIMETABLES];
+        crontab.passes_list = chance(50);
+    }
+    return crontab;
+}
+
+static const char *crontab_list(const struct crontab *crontab)
+{
+    const char *first = times_cron(crontab->lines[0]);
+    return crontab->lines[1] == 0 ? first : format("%s; %s", first, times_cron(crontab->lines[1]));
+}
+
+static const char *crontab_text(const struct crontab *crontab)
+{
+    bool has_own_times = crontab->lines[1] != 0 && !crontab->passes_list;
+    return format("'%s'%s", crontab_list(crontab), has_own_times ? " as two lines" : "");
+}
+
 /* Returns the period of timetables 0 and 1, which are regular and have no firing in common. */
 static int history_begin(void)
 {
@@ -140,9 +164,10 @@ static const char *member_machine(const struct member *member)
     return format("m%d", (int)(member - history.members));
 }
 
+/* An agent has no lines, so it always has a list. */
 static const char *member_yaml(const struct member *member)
 {
-    return format("jobs: [{job: job, cron: '%s', shell: task}]", times_cron(member->times));
+    return format("jobs: [{job: job, cron: '%s', shell: task}]", crontab_list(&member->crontab));
 }
 
 static void member_start(struct member *member)
@@ -151,8 +176,8 @@ static void member_start(struct member *member)
         [CLIENT_SCRIPT] = "script", [CLIENT_RUN] = "baton run", [CLIENT_AGENT] = "agent"};
     member->name = format("h%d", ++history.names);
     member->is_drained = false;
-    tell(format("%s starts: %s%s, '%s'", member->name, clients[member->client],
-                member->keeps_timetable ? " that keeps the timetable" : "", times_cron(member->times)));
+    tell(format("%s starts: %s%s, %s", member->name, clients[member->client],
+                member->keeps_timetable ? " that keeps the timetable" : "", crontab_text(&member->crontab)));
     if (member->client == CLIENT_AGENT) {
         member->agent = agent_create(member_machine(member), member_yaml(member));
         member->agent->variables = format("BATON_HOLDER=%s", member->name);
@@ -175,19 +200,24 @@ static void member_end(const struct member *member)
     }
 }
 
-/* Returns NULL if there is no room. */
-static struct member *member_add(times_t times)
+static struct member member_draw(struct crontab crontab)
+{
+    struct member member = {.client = (enum client)draw(CLIENT_SCRIPT, CLIENT_AGENT), .crontab = crontab};
+    member.is_ephemeral = member.client != CLIENT_AGENT && chance(30);
+    member.keeps_timetable = member.client != CLIENT_AGENT && chance(20);
+    return member;
+}
+
+/* Does nothing if there is no room. */
+static void member_add(struct member added)
 {
     for (struct member *member = history.members; member < history.members + HOSTS_MAX; member++) {
         if (member->client == CLIENT_NONE) {
-            *member = (struct member){.client = (enum client)draw(CLIENT_SCRIPT, CLIENT_AGENT), .times = times};
-            member->is_ephemeral = member->client != CLIENT_AGENT && chance(30);
-            member->keeps_timetable = member->client != CLIENT_AGENT && chance(20);
+            *member = added;
             member_start(member);
-            return member;
+            return;
         }
     }
-    return NULL;
 }
 
 static void member_remove(struct member *member)
@@ -199,18 +229,18 @@ static void member_remove(struct member *member)
 }
 
 /* Edits the job on the host, or replaces the host with one of another name. */
-static void member_move(struct member *member, times_t times, bool is_replaced)
+static void member_move(struct member *member, struct crontab crontab, bool is_replaced)
 {
     if (member->client == CLIENT_NONE) {
         return;
     }
-    member->times = times;
+    member->crontab = crontab;
     if (is_replaced) {
         member_end(member);
         member_start(member);
         return;
     }
-    tell(format("%s moves to '%s'", member->name, times_cron(times)));
+    tell(format("%s moves to %s", member->name, crontab_text(&crontab)));
     if (member->client == CLIENT_AGENT) {
         agent_reload(member->agent, member_yaml(member));
     }
@@ -225,27 +255,51 @@ static void member_toggle_drain(struct member *member)
     }
 }
 
-static void members_add(times_t times)
+static void members_add(struct crontab crontab)
 {
     for (int count = draw(1, 3); count > 0; count--) {
-        member_add(times);
+        member_add(member_draw(crontab));
     }
 }
 
-static void members_move(times_t times)
+static void members_move(struct crontab crontab)
 {
     bool are_replaced = chance(40);
     for (int i = 0; i < HOSTS_MAX; i++) {
-        member_move(&history.members[i], times, are_replaced);
+        member_move(&history.members[i], crontab, are_replaced);
     }
 }
 
-static void stray_add(times_t times)
+static void members_remove(void)
 {
-    struct member *stray = member_add(times);
-    if (stray != NULL) {
-        stray->is_stray = true;
+    for (int i = 0; i < HOSTS_MAX; i++) {
+        member_remove(&history.members[i]);
     }
+}
+
+/* Gives each of the first `count` hosts one line with this period and a minute of its own. A missing host is added, and
+ * keeps its name. */
+static void members_spread(int count, int period)
+{
+    const int offset = draw(0, period - 1);
+    const int step = draw(1, period / count);
+    for (int i = 0; i < count; i++) {
+        const struct crontab crontab = one_line(times_every(period, offset + i * step));
+        if (history.members[i].client != CLIENT_NONE) {
+            member_move(&history.members[i], crontab, false);
+        } else {
+            struct member member = member_draw(crontab);
+            member.is_ephemeral = false;
+            member_add(member);
+        }
+    }
+}
+
+static void stray_add(struct crontab crontab)
+{
+    struct member stray = member_draw(crontab);
+    stray.is_stray = true;
+    member_add(stray);
 }
 
 /* ---- a minute ---- */
@@ -266,18 +320,17 @@ static void run_record(const char *holder, const char *occurrence)
     tell(format("%s runs %s%s", holder, occurrence, history.job_fails ? ", and fails" : ""));
     int planned = history.minute - (strcmp(occurrence, occurrence_of(minute_text(history.minute))) != 0);
     require(strcmp(occurrence, occurrence_of(minute_text(planned))) == 0);
-    history.has_failed[planned] = history.job_fails;
     history.runs[planned]++;
     require(history.runs[planned] == 1);
 }
 
-static void script_ask(const struct member *member)
+static void script_ask(const struct member *member, const char *cron)
 {
     unsigned status = http_status("POST /locks/job {'holder': '%s', 'ttl_ms': 60000, 'occurrence': '@firing', "
                                   "'timetable': {'cron': '%s', 'timezone': 'UTC', 'replace': %s}}",
-                                  member->name, times_cron(member->times), member->keeps_timetable ? "false" : "true");
+                                  member->name, cron, member->keeps_timetable ? "false" : "true");
     tell(format("%s gets %u", member->name, status));
-    require(status == 201 || status == 409 || status == 422);
+    require(status == 201 || status == 409);
     if (status == 201) {
         const json_t *grant = json_array_get(json_object_get(lock_of("job"), "holders"), 0);
         run_record(member->name, json_text(grant, "occurrence"));
@@ -288,36 +341,30 @@ static void script_ask(const struct member *member)
 
 static bool member_is_due(const struct member *member)
 {
-    return member->client != CLIENT_NONE && times_have(member->times, history.minute);
+    const times_t *lines = member->crontab.lines;
+    return member->client != CLIENT_NONE && times_have(lines[0] | lines[1], history.minute);
+}
+
+static void line_start(struct member *member, times_t line)
+{
+    const char *cron = member->crontab.passes_list ? crontab_list(&member->crontab) : times_cron(line);
+    member->name = member->is_ephemeral ? format("h%d", ++history.names) : member->name;
+    tell(format("%s: %s is due for '%s'", minute_text(history.minute), member->name, cron));
+    if (member->client == CLIENT_SCRIPT) {
+        script_ask(member, cron);
+    } else if (member->client == CLIENT_RUN) {
+        baton_start(member_machine(member), "run job --holder %s --cron '%s' --timezone UTC %s -- task", member->name,
+                    cron, member->keeps_timetable ? "--keep-timetable" : "");
+    }
 }
 
 static void member_ask(struct member *member)
 {
-    member->name = member->is_ephemeral ? format("h%d", ++history.names) : member->name;
-    tell(format("%s: %s is due", minute_text(history.minute), member->name));
-    if (member->client == CLIENT_SCRIPT) {
-        script_ask(member);
-    } else if (member->client == CLIENT_RUN) {
-        baton_start(member_machine(member), "run job --holder %s --cron '%s' --timezone UTC %s -- task", member->name,
-                    times_cron(member->times), member->keeps_timetable ? "--keep-timetable" : "");
-    }
-}
-
-/* Whether a run that has not failed was planned at most half a period before this minute's firing of `own`. The period
- * is the gap that ends here in `own`, or the gap around this minute in that run's timetable if it is shorter. */
-static bool recent_run_covers(times_t own)
-{
-    const int now = history.minute;
-    for (int i = 0; i < TIMETABLES; i++) {
-        const times_t other = history.timetables[i];
-        const int planned = times_find(other, now, -1);
-        const int period = MIN(now - times_find(own, now, -1), times_find(other, now, 1) - planned);
-        if (!times_have(other, now) && planned >= 0 && history.runs[planned] > 0 && !history.has_failed[planned] &&
-            2 * (now - planned) <= period) {
-            return true;
+    for (int i = 0; i < LINES_MAX; i++) {
+        if (times_have(member->crontab.lines[i], history.minute)) {
+            line_start(member, member->crontab.lines[i]);
         }
     }
-    return false;
 }
 
 static bool status_names(const char *code)
@@ -333,10 +380,8 @@ static void minute_judge(void)
         run_record(execution_variable(run, "BATON_HOLDER"), execution_variable(run, "BATON_OCCURRENCE"));
     }
     for (struct member *member = history.members; member < history.members + HOSTS_MAX; member++) {
-        if (member_is_due(member) && !member->is_drained && history.runs[history.minute] == 0) {
-            tell(format("%s has not run the job", member->name));
-            require(recent_run_covers(member->times));
-            history.refusals++;
+        if (member_is_due(member) && !member->is_drained) {
+            require(history.runs[history.minute] == 1);
         }
         if (member_is_due(member) && member->is_stray) {
             member_remove(member);
@@ -351,7 +396,7 @@ static void minute_play(void)
     for (int i = 0, first = draw(0, HOSTS_MAX - 1); i < HOSTS_MAX; i++) {
         struct member *member = &history.members[(first + i) % HOSTS_MAX];
         if (member_is_due(member)) {
-            advance_by(draw(0, 1500));
+            advance_by(draw(0, 500));
             member_ask(member);
         }
     }
@@ -376,24 +421,23 @@ static void job_set_failing(bool fails)
     program_install(EVERY_HOST, "task", 5 * SECOND_MS, fails ? 3 : 0);
 }
 
-/* With so few timetables, many moves are rollbacks. */
 static void change_draw(void)
 {
-    const times_t times = history.timetables[draw(0, chance(50) ? 1 : TIMETABLES - 1)];
+    const struct crontab crontab = crontab_draw();
     struct member *member = &history.members[draw(0, 3)];
     const int kind = draw(1, 100);
     if (kind <= 15) {
-        members_move(times);
+        members_move(crontab);
     } else if (kind <= 30) {
-        member_move(member, times, chance(40));
+        member_move(member, crontab, chance(40));
     } else if (kind <= 50) {
-        member_add(times); /* a canary */
+        member_add(member_draw(crontab)); /* a canary */
     } else if (kind <= 60) {
-        stray_add(times);
+        stray_add(crontab);
     } else if (kind <= 75) {
         member_toggle_drain(member);
     } else if (kind <= 82) {
-        member_move(member, member->times, true);
+        member_move(member, member->crontab, true);
     } else if (kind <= 92) {
         member_remove(member);
     } else {
@@ -403,7 +447,7 @@ static void change_draw(void)
 
 static void changes_play(int count, int period)
 {
-    members_add(history.timetables[0]);
+    members_add(crontab_draw());
     for (int i = 0; i < count; i++) {
         minutes_play(draw(1, chance(50) ? period : 3 * period));
         change_draw();
@@ -412,64 +456,74 @@ static void changes_play(int count, int period)
 }
 
 /* minute_judge checks this in all other histories too. */
-SCENARIO(a_host_is_refused_only_just_after_a_run_that_has_not_failed)
+SCENARIO(the_job_runs_whenever_a_host_is_due)
 {
     changes_play(12, history_begin());
 }
 
-SCENARIO(one_move_on_all_hosts_is_never_refused_and_is_no_problem)
+SCENARIO(one_move_on_all_hosts_is_no_problem)
 {
     int period = history_begin();
     int from = draw(0, TIMETABLES - 1);
-    members_add(history.timetables[from]);
+    members_add(one_line(history.timetables[from]));
     minutes_play(draw(1, 4 * period));
-    members_move(history.timetables[(from + draw(1, TIMETABLES - 1)) % TIMETABLES]);
+    members_move(one_line(history.timetables[(from + draw(1, TIMETABLES - 1)) % TIMETABLES]));
     for (int i = 0; i < 4 * period; i++) {
         minute_play();
-        require(history.refusals == 0);
         require(!status_names("timetable_outdated"));
     }
 }
 
-SCENARIO(one_rollback_or_trial_between_equal_periods_is_never_refused)
+/* Without a list, only hosts that keep their names show that each of them has both lines. */
+SCENARIO(the_same_two_lines_on_all_hosts_are_no_problem)
 {
     int period = history_begin();
-    members_add(history.timetables[0]);
-    minutes_play(draw(1, 3 * period));
-    if (chance(30)) {
-        minutes_play(times_have(history.timetables[1], history.minute - 1) ? 1 : 0); /* or an agent would ask twice */
-        stray_add(history.timetables[1]);
-    } else {
-        members_move(history.timetables[1]);
-        minutes_play(draw(1, 3 * period));
-        members_move(history.timetables[0]);
+    const times_t first = history.timetables[0];
+    const times_t second = history.timetables[draw(1, TIMETABLES - 1)] & ~first; /* a firing runs only one line */
+    const struct crontab crontab = {{first, second}, .passes_list = chance(30)};
+    for (int count = draw(1, chance(80) ? 4 : HOSTS_MAX); count > 0; count--) {
+        struct member member = member_draw(crontab);
+        if (!crontab.passes_list) {
+            member.client = (enum client)draw(CLIENT_SCRIPT, CLIENT_RUN);
+            member.is_ephemeral = false;
+        }
+        member_add(member);
     }
-    minutes_play(4 * period);
-    require(history.refusals == 0);
+    for (int i = 0; i < 6 * period; i++) {
+        minute_play();
+        require(strcmp(json_text(http("GET /status/job"), "state"), "failing") != 0);
+    }
 }
 
-/* The disagreement begins with the job, after it has run for a while, or after any other history. */
-SCENARIO(two_timetables_with_one_period_give_one_run_per_period_from_the_third_on)
+/* Gives `count` hosts a minute each, and requires the problem from the end of the second period on. */
+static void disagreement_play(int count, int period)
+{
+    members_spread(count, period);
+    minutes_play(2 * period);
+    for (int i = 0; i < 2 * period; i++) {
+        require(status_names("timetable_outdated"));
+        minute_play();
+    }
+}
+
+/* The disagreement begins with the job, or after any other history. */
+SCENARIO(hosts_with_a_minute_each_are_a_problem_from_the_second_period_on)
 {
     int period = history_begin();
-    if (chance(40)) {
+    if (chance(50)) {
         changes_play(4, period);
         job_set_failing(false);
-        for (int i = 0; i < HOSTS_MAX; i++) {
-            member_remove(&history.members[i]);
-        }
+        members_remove();
     }
-    members_add(history.timetables[0]);
-    minutes_play(chance(30) ? 0 : draw(1, 3 * period));
-    members_add(history.timetables[1]);
-    minutes_play(2 * period);
-    for (int i = 0; i < 4; i++) {
-        int runs = 0;
-        for (int k = 0; k < period; k++) {
-            minute_play();
-            runs += history.runs[history.minute - 1];
-        }
-        require(runs == 1);
-        require(status_names("timetable_outdated"));
-    }
+    period = chance(50) ? period : HOSTS_MAX;
+    disagreement_play(draw(2, period), period);
+}
+
+/* The old times are not due again for a while, so none of them has missed a firing. */
+SCENARIO(hosts_that_all_move_and_still_disagree_are_a_problem_from_the_second_period_on)
+{
+    history_begin();
+    const int count = draw(2, 10);
+    disagreement_play(count, 20);
+    disagreement_play(count, count <= 5 && chance(50) ? 5 : 10);
 }

@@ -180,12 +180,12 @@ static void declarers_are_bounded_and_go_stale(void **state)
     fixture_close(&f);
 }
 
-static void the_side_that_is_due_first_makes_room_for_a_new_one(void **state)
+/* Checks which of six sides, each asked for once, makes room for a seventh. */
+static void expect_replaced_side(uint32_t rules_version, int64_t replaced_s)
 {
-    (void)state;
-    static const int64_t periods_s[LIMIT_SIDES] = {60, 120, 30, 180, 240, 300};
+    static const int64_t periods_s[LIMIT_SIDES] = {60, 120, 30, 300, 180, 240};
     static struct specimen specimen;
-    firings_open(&specimen.f);
+    firings_open_version(&specimen.f, rules_version);
     for (size_t i = 0; i < LIMIT_SIDES; i++) {
         firings_ask_as_side(&specimen.f, periods_s[i]);
     }
@@ -194,9 +194,17 @@ static void the_side_that_is_due_first_makes_room_for_a_new_one(void **state)
     const struct timetable_image *timetable = &specimen.image.timetable;
     assert_int_equal(timetable->n_sides, LIMIT_SIDES);
     for (size_t i = 0; i < LIMIT_SIDES; i++) {
-        assert_int_equal(timetable->sides[i].definition.every_ms, 1000 * (periods_s[i] == 30 ? 10 : periods_s[i]));
+        int64_t period_s = periods_s[i] == replaced_s ? 10 : periods_s[i];
+        assert_int_equal(timetable->sides[i].definition.every_ms, 1000 * period_s);
     }
     specimen_close(&specimen);
+}
+
+static void the_side_that_is_due_last_makes_room_for_a_new_one(void **state)
+{
+    (void)state;
+    expect_replaced_side(RULES_VERSION_KEPT_SIDES, 300);
+    expect_replaced_side(RULES_VERSION_KEPT_SIDES - 1, 30);
 }
 
 static void an_abandoned_timetable_lapses_after_forty_days(void **state)
@@ -434,7 +442,7 @@ int main(void)
         cmocka_unit_test(a_change_drops_only_recent_open_firings),
         cmocka_unit_test(the_last_declarer_withdraws_the_timetable_and_the_ledger_stays),
         cmocka_unit_test(declarers_are_bounded_and_go_stale),
-        cmocka_unit_test(the_side_that_is_due_first_makes_room_for_a_new_one),
+        cmocka_unit_test(the_side_that_is_due_last_makes_room_for_a_new_one),
         cmocka_unit_test(an_abandoned_timetable_lapses_after_forty_days),
         cmocka_unit_test(a_definition_has_its_bounds),
         cmocka_unit_test(timetables_are_bounded_and_found_by_due_and_by_id),
