@@ -163,6 +163,7 @@ struct double_runs {
     int64_t since_wall_ms;
     struct slice holder; /* RUNS_TWICE: the host of the latest extra run */
     bool has_two_lines;  /* `sides` are two crontab lines that all hosts have, which is only worth a note */
+    bool may_lack_sides; /* the hosts may have more times than the table stores */
     size_t n_sides;
     struct side_view sides[LIMIT_SIDES];
 };

@@ -1,20 +1,26 @@
 /* The texts about a job whose hosts don't share its firings, from what core/status/double_runs.c has found. */
 #include "problems/job.h"
 
-/* Whether the times can be a part of a list of expressions, which has neither periods nor seconds. */
+/* Whether the times can be a part of a list of expressions, which has no periods, seconds or other lists. */
 static bool fits_in_list(const struct timetable_definition *definition)
 {
     const struct slice cron = timetable_without_marker(definition).cron;
     size_t n_fields = 1;
-    for (size_t i = 0; i < cron.len && cron.base[i] != ';'; i++) {
+    for (size_t i = 0; i < cron.len; i++) {
         n_fields += cron.base[i] == ' ';
     }
-    return definition->every_ms == 0 && !slice_begins(cron, slice_of("@every ")) && n_fields <= 5;
+    return definition->every_ms == 0 && !timetable_has_list(definition) && !slice_begins(cron, slice_of("@every ")) &&
+           n_fields <= 5;
 }
 
-/* Appends the list of the sides' times as an example. Appends nothing if no list can have all of them. */
+/* Appends the list of the sides' times as an example. Appends nothing unless the list has every time, because a
+ * line whose time is missing from its list would no longer run. The example names the zone, because it replaces a
+ * --cron that may begin with CRON_TZ=. */
 static void append_list(const struct double_runs *found, struct buffer *text)
 {
+    if (found->may_lack_sides) {
+        return;
+    }
     bool has_marker = false;
     for (size_t i = 0; i < found->n_sides; i++) {
         const struct timetable_definition *definition = &found->sides[i].definition;
@@ -28,7 +34,7 @@ static void append_list(const struct double_runs *found, struct buffer *text)
         const struct slice cron = timetable_without_marker(&found->sides[i].definition).cron;
         buffer_printf(text, "%s%.*s", i > 0 ? "; " : "", SLICE_PRINT(cron));
     }
-    buffer_printf(text, "'");
+    buffer_printf(text, "' --timezone %.*s", SLICE_PRINT(found->sides[0].definition.timezone));
 }
 
 void job_describe_sides(const struct job_status *job, struct buffer *text)

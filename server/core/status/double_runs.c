@@ -40,6 +40,15 @@ static bool are_two_lines(const struct lock_table *table, const struct side_imag
            !table->draft.image.timetable.definition.is_enforced && !declarers_disagree(table);
 }
 
+static bool is_every_place_in_use(struct derivation *derivation, const struct timetable_image *timetable)
+{
+    bool is_in_use = timetable->n_sides == LIMIT_SIDES;
+    for (size_t i = 0; is_in_use && i < timetable->n_sides; i++) {
+        is_in_use = is_still_asked_for(derivation, &timetable->sides[i]);
+    }
+    return is_in_use;
+}
+
 static void find_sides(struct derivation *derivation, struct double_runs *found)
 {
     const struct timetable_image *timetable = &derivation->table->draft.image.timetable;
@@ -59,6 +68,7 @@ static void find_sides(struct derivation *derivation, struct double_runs *found)
     found->has_two_lines = found->n_sides == 2 && are_two_lines(derivation->table, disagreeing[0], disagreeing[1]);
     if (found->n_sides > 0 && !found->has_two_lines) {
         found->kind = CAUSE_SIDES;
+        found->may_lack_sides = is_every_place_in_use(derivation, timetable);
     }
 }
 

@@ -174,7 +174,7 @@ SCENARIO(two_lines_are_ok_and_a_note_gives_their_list)
     play_two_lines(HALF_PAST);
     expect_json(http("GET /status/job"), "{'state': 'ok'}");
     expect_json(http("GET /status"), "{'notes': [{'name': 'job', 'code': 'two_lines'}]}");
-    expect_contains(baton_ok("status job"), "--cron '0 * * * *; 30 * * * *'");
+    expect_contains(baton_ok("status job"), "--cron '0 * * * *; 30 * * * *' --timezone UTC");
 
     both_start("05:00", BOTH);
     both_start("05:30", BOTH);
@@ -203,6 +203,17 @@ SCENARIO(two_lines_are_a_problem_once_each_host_keeps_only_one)
         expect_int(run_at(format("0%d:30", hour), "b", HALF_PAST), 201);
     }
     expect_json(http("GET /status/job"), DISAGREEMENT);
+}
+
+SCENARIO(a_list_is_not_offered_as_a_part_of_another)
+{
+    for (int hour = 3; hour <= 5; hour++) {
+        expect_int(run_at(format("0%d:00", hour), "a", BOTH), 201);
+        expect_int(run_at(format("0%d:10", hour), "b", AT_MINUTE("10")), 201);
+        expect_int(run_at(format("0%d:30", hour), "a", BOTH), 201);
+    }
+    expect_json(http("GET /status/job"), DISAGREEMENT);
+    expect_int(count_of(cause("text"), "--cron '"), 0);
 }
 
 SCENARIO(two_lines_in_pods_all_run_and_are_a_problem)
@@ -247,6 +258,7 @@ SCENARIO(seven_hosts_with_two_lines_of_their_own_are_a_problem_in_the_second_per
         }
     }
     expect_json(http("GET /status/job"), DISAGREEMENT);
+    expect_int(count_of(cause("text"), "* * *; "), 0); /* a list of only the stored times would stop the other lines */
 }
 
 /* For that option, `baton run` sends its timetable in a PUT before it asks. If the PUT changed the times, a firing of
