@@ -1,7 +1,6 @@
 #!/bin/sh
-# Fails when a C or C++ file isn't as .clang-format says. Releases of clang-format differ in details, and the files are written
-# with 14, Debian 12's. Where there is no 14 (Debian 13 has 19) this says so and ends with 77: not checked. `--fix`
-# rewrites the files instead.
+# Fails when a C or C++ file isn't as .clang-format says. `--fix` rewrites the files instead.
+# Releases of clang-format differ in details, so only release 22 will do.
 #
 # clang-format leaves comments as they are, since reflowing would break the diagrams. So this also fails for a line in server/ or
 # client/ that is over the column limit, unless it holds only one string or one URL.
@@ -18,15 +17,9 @@ check_line_lengths() {
     }
 }
 
-formatter=
-for name in clang-format-14 clang-format; do
-    case $("$name" --version 2>/dev/null) in
-    *"version 14."*) formatter=$name && break ;;
-    esac
-done
-[ -n "$formatter" ] || {
-    echo "the format is checked with clang-format 14 only, and here is: $(clang-format --version 2>&1)"
-    exit 77
+command -v clang-format-22 >/dev/null || {
+    echo "format.sh: clang-format-22 isn't installed: tests/deps.sh analysis" >&2
+    exit 1
 }
 
 if [ "${1:-}" = --fix ]; then
@@ -37,5 +30,5 @@ fi
 # Every folder of sources that there is.
 for folder in server client tests deploy; do
     [ ! -d "$folder" ] || find "$folder" \( -name '*.[ch]' -o -name '*.[ch]pp' \) -print0
-done | xargs -0 "$formatter" "$@"
+done | xargs -0 clang-format-22 "$@"
 check_line_lengths
