@@ -1,6 +1,7 @@
 #!/bin/sh
 # Installs every package that building and running need, as root or with sudo. It supports Debian 12 and later, Ubuntu 24.04 and later,
 # and the systems that derive from them. It never removes a package. If everything is there, it needs neither root nor a network.
+# The compiler and CMake are not among the packages: see toolchain.sh.
 #
 #   deploy/deps.sh [OPTION…] [PACKAGE…]    PACKAGE: more to install (tests/deps.sh gives those that only tests need)
 #
@@ -88,17 +89,15 @@ libcurl_package() {
 }
 
 needed_packages() {
-    packages="cmake make ninja-build tzdata"
+    packages="binutils make ninja-build tzdata ca-certificates" # micromamba needs the certificates
     libraries="libc6-dev $(libcurl_package) libgnutls28-dev libjansson-dev libyaml-dev libmicrohttpd-dev libxxhash-dev"
     if ! "$client_only"; then
         packages="$packages protobuf-c-compiler python3 python3-yaml" # python3 makes the page at /docs
         libraries="$libraries libuv1-dev libprotobuf-c-dev libaio-dev"
-        [ -n "$cross" ] || packages="$packages curl g++ libcmocka-dev" # for the quickstart and the tests
+        [ -n "$cross" ] || packages="$packages curl libcmocka-dev" # for the quickstart and the tests
     fi
     if [ -n "$cross" ]; then
         packages="$packages gcc-$(echo "$triplet" | tr _ -)"
-    else
-        packages="$packages gcc"
     fi
     for library in pkgconf $libraries; do
         packages="$packages $library$qualifier"

@@ -1,0 +1,179 @@
+#!/bin/sh
+# Finds or installs the tools that build baton: GCC 16 or Clang 22, and CMake 4.4. Prints a PATH on which they are cc, c++ and cmake.
+#
+#   PATH=$(deploy/toolchain.sh) || exit
+#   deploy/toolchain.sh --check    changes nothing, and exits with 0 if the tools are there or can be installed
+#
+# A tool on the PATH is used if it is new enough. Otherwise micromamba installs it from conda-forge into build/toolchain, or into
+# $BATON_TOOLCHAIN. That needs no root, and only the first run needs a network. The folder can be moved.
+# The compiler uses the system's headers and libraries, which deps.sh installs.
+set -eu
+root=$(cd "$(dirname "$0")/.." && pwd)
+home=${BATON_TOOLCHAIN:-$root/build/toolchain}
+[ -z "${home##/*}" ] || home=$PWD/$home
+
+gcc_version=16
+clang_version=22
+cmake_version=4.4
+
+say() {
+    printf 'toolchain.sh: %s\n' "$*" >&2
+}
+
+fail() {
+    say "$@"
+    exit 1
+}
+
+# ---- the tools on the PATH ----
+
+# is_new COMPILER
+is_new() {
+    printf '#if __GNUC__ < %s && __clang_major__ < %s\n#error\n#endif\n' "$gcc_version" "$clang_version" |
+        "$1" -E -x c - >/dev/null 2>&1
+}
+
+has_cmake() {
+    cmake --version 2>/dev/null | awk -F '[ .]' -v major="${cmake_version%.*}" -v minor="${cmake_version#*.}" '
+        NR == 1 { is_new = $3 > major || ($3 == major && $4 >= minor) }
+        END { exit !is_new }'
+}
+
+# Prints the name of the folder in $home that provides the compiler, or nothing if cc and c++ are new enough.
+# A GCC that was built from source has no cc, and one that is not the distribution's default is called gcc-16.
+compiler_folder() {
+    if is_new cc && is_new c++; then
+        return
+    elif is_new gcc && is_new g++; then
+        echo aliases
+    elif is_new "gcc-$gcc_version" && is_new "g++-$gcc_version"; then
+        echo "aliases-$gcc_version"
+    else
+        echo "gcc-$gcc_version"
+    fi
+}
+
+# ---- installing ----
+# Each install_ function fills $folder/bin.part with the programs that go on the PATH.
+
+# script NAME: standard input is its text.
+script() {
+    { echo '#!/bin/sh' && cat; } >"$folder/bin.part/$1"
+    chmod +x "$folder/bin.part/$1"
+}
+
+install_aliases() {
+    suffix=${folder##*/aliases}
+    echo "exec gcc$suffix \"\$@\"" | script cc
+    echo "exec g++$suffix \"\$@\"" | script c++
+    for name in ${suffix:+gcc g++ gcov}; do
+        echo "exec $name$suffix \"\$@\"" | script "$name"
+    done
+}
+
+# from_conda PACKAGE…
+from_conda() {
+    say "installing $* from conda-forge into $folder"
+    micromamba create --quiet --yes --prefix "$folder/conda" --override-channels --channel conda-forge "$@" >&2 ||
+        fail "micromamba could not install them, and says why above"
+}
+
+# compiler_script NAME DRIVER [OPTION]: --sysroot replaces conda-forge's old glibc with the system's. Only a sanitized program
+# loads a library of this GCC, because it needs the sanitizer's.
+compiler_script() {
+    script "$1" <<END
+conda=\${0%/*}/../conda
+case " \$* " in *" -fsanitize="*) set -- "\$@" -Xlinker -rpath -Xlinker "\$conda/lib" ;; esac
+exec "\$conda/bin/$triplet-$2" --sysroot=/ ${3:-} "\$@"
+END
+}
+
+install_gcc() {
+    triplet=$(uname -m)-conda-linux-gnu
+    from_conda "gcc_impl_$platform=$gcc_version" "gxx_impl_$platform=$gcc_version"
+    # This file differs from GCC's built-in rules only by adding an RPATH to every program, with which -static-pie crashes.
+    rm -f "$folder/conda/lib/gcc/$triplet"/*/specs
+    compiler_script cc gcc
+    compiler_script gcc gcc
+    compiler_script c++ g++ -static-libstdc++ # the system's libstdc++ is too old
+    compiler_script g++ g++ -static-libstdc++
+    ln -s "../conda/bin/$triplet-gcov" "$folder/bin.part/gcov"
+}
+
+# CMake brings a libcurl and a libuv. In the compiler's folder, the linker would find them.
+install_cmake() {
+    from_conda "cmake=$cmake_version"
+    ln -s ../conda/bin/cmake ../conda/bin/ctest ../conda/bin/cpack "$folder/bin.part"
+}
+
+# install NAME: bin appears last, so an interrupted installation starts over. The lock makes a second run wait for the first.
+install() {
+    folder=$home/$1
+    mkdir -p "$home"
+    {
+        flock 9
+        [ ! -d "$folder/bin" ] || return 0
+        rm -rf "$folder"
+        mkdir -p "$folder/bin.part"
+        "install_${1%-*}"
+        mv "$folder/bin.part" "$folder/bin"
+    } 9>"$home/lock"
+}
+
+# can_provide NAME
+can_provide() {
+    case $1 in aliases*) return 0 ;; esac
+    [ -d "$home/$1/bin" ] || { [ -n "$platform" ] && command -v micromamba >/dev/null; }
+}
+
+refuse() {
+    fail "baton is built with GCC $gcc_version or Clang $clang_version, and CMake $cmake_version. The PATH has no $1 or later.
+Install one of these, and repeat the command:
+  - those tools, as cc, c++ and cmake on the PATH;
+  - micromamba (https://mamba.readthedocs.io), with which this script installs them on Linux for x86-64 and arm64;
+  - for deploy/quickstart.sh and tests/run.sh, Docker or Podman: they then use a Debian container."
+}
+
+# ---- build folders ----
+
+# CMake keeps the compiler that a build folder had first, even if that is too old or has moved.
+reset_old_builds() {
+    for cache in "$root"/build/*/CMakeCache.txt; do
+        [ -w "$cache" ] || continue
+        sed -nE 's/^CMAKE_(C|CXX)_COMPILER:[A-Z]*=//p' "$cache" | while read -r compiler; do
+            ! is_new "$compiler" || continue
+            say "${cache%/*} was configured with $compiler, and must be configured again"
+            rm -rf "$cache" "${cache%/*}/CMakeFiles"
+            break
+        done
+    done
+}
+
+# ---- main ----
+
+case $* in
+'') only_check=false ;;
+--check) only_check=true ;;
+*) echo 'usage: deploy/toolchain.sh [--check]' >&2 && exit 64 ;;
+esac
+
+case $(uname -sm) in
+'Linux x86_64') platform=linux-64 ;;
+'Linux aarch64') platform=linux-aarch64 ;;
+*) platform= ;;
+esac
+
+needed=$(compiler_folder)
+has_cmake || needed="$needed cmake-$cmake_version"
+for tool in $needed; do
+    can_provide "$tool" || { ! "$only_check" && refuse "$tool"; } || exit 1
+done
+! "$only_check" || exit 0
+
+for tool in $needed; do
+    case $home in *:*) fail "a folder on the PATH can't have a colon in its name. Set BATON_TOOLCHAIN to another folder than $home" ;; esac
+    [ -d "$home/$tool/bin" ] || install "$tool"
+    PATH=$home/$tool/bin:$PATH
+done
+reset_old_builds
+printf '%s\n' "$PATH"
