@@ -81,8 +81,8 @@ install_server() {
     ignore_path ld.so /etc/ld.so.preload
     ignore_path libgnutls.so.30 /etc/gnutls/config
     ignore_path libcrypto.so.3 /usr/lib/ssl
-    # shellcheck disable=SC2086 # a list of options
-    "${tool_prefix}gcc" ${LDFLAGS:-} -std=c11 -D_GNU_SOURCE -D_FORTIFY_SOURCE=2 -Os -Wall -Wextra -fstack-protector-strong \
+    # shellcheck disable=SC2086 # lists of options
+    ${CC:-cc} ${LDFLAGS:-} -std=gnu23 -D_GNU_SOURCE -Os -Wall -Wextra $hardening \
         -fPIE -static-pie -s -Wl,--gc-sections,-z,now -o "$tree/sbin/batond" "$root/deploy/archive/launcher.c"
 }
 
@@ -103,13 +103,13 @@ $(carried_sources | sed 's/^/    /')
 
 Some of them, and their use, are covered by the GNU Lesser General Public License. Their sources come with each release of
 baton. You may replace any library in lib/baton/server, and reverse engineer batond to debug such modifications.
-sbin/batond contains code from glibc and from GCC's runtime library; deploy/archive.sh in baton's source relinks it.
+sbin/batond contains code from glibc and from libgcc; deploy/archive.sh in baton's source relinks it.
 
 The libraries are Debian's builds. deploy/archive.sh has made one change: these paths start with /sys instead.
 
 $(cat "$work/changes")
 END
-    sort -u "$work/packages" | xargs "$root/deploy/notices.sh"
+    sort -u "$work/packages" | xargs "$root/deploy/notices.sh" --libgcc
     printf '\n################ bin/baton ################\n\n'
     cat "$static/NOTICES"
 }
@@ -124,6 +124,7 @@ case $#:${1:-} in
 *) echo 'usage: deploy/archive.sh [BUILD STATIC]' >&2 && exit 64 ;;
 esac
 "$root/deploy/deps.sh" --release patchelf >&2
+PATH=$("$root/deploy/toolchain.sh")
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$root" log -1 --format=%ct 2>/dev/null || date +%s)}
 export SOURCE_DATE_EPOCH
 if [ $# -eq 0 ]; then

@@ -9,7 +9,7 @@
 #   --release    for the release files, which carry Debian's libraries: needs Debian, its libraft and its GnuTLS libcurl
 #   --check      changes nothing, and exits with 0 if the system is supported or has everything already
 #
-# With DEB_HOST_ARCH (see target.sh) it installs a cross compiler, and that architecture's libraries beside this machine's.
+# With DEB_HOST_ARCH (see target.sh) it installs Clang, and that architecture's binutils and libraries beside this machine's.
 # A PACKAGE is this machine's unless it is written NAME:ARCH.
 #
 # libraft must be 0.22.1. Debian 12 has that version only in its backports, so the script adds that suite to apt's sources, and removes
@@ -97,7 +97,9 @@ needed_packages() {
         [ -n "$cross" ] || packages="$packages curl libcmocka-dev" # for the quickstart and the tests
     fi
     if [ -n "$cross" ]; then
-        packages="$packages gcc-$(echo "$triplet" | tr _ -)"
+        packages="$packages clang-22 binutils-$(echo "$triplet" | tr _ -)"
+        # Clang links the libgcc of this release's own GCC, such as libgcc-12-dev.
+        libraries="$libraries $(dpkg-query -W -f='lib${source:Package}-dev' "libgcc-s1:$native")"
     fi
     for library in pkgconf $libraries; do
         packages="$packages $library$qualifier"

@@ -39,6 +39,7 @@ if [ "$kind" = deb ] || [ -f /etc/debian_version ]; then
     # shellcheck disable=SC2086 # lists of words
     deploy/deps.sh $release scdoc file $tools ${cross:+qemu-user-static}
 fi
+PATH=$(deploy/toolchain.sh)
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 export SOURCE_DATE_EPOCH
 # The man pages are made from the programs' --help, hence the emulator.

@@ -4,8 +4,8 @@
 #   deploy/release.sh [TAG]            TAG: the tag that is being released, vVERSION
 #   deploy/release.sh --check [TAG]    only compares the versions with each other and with the tag
 #
-# Run it as root on Debian 12, with Node.js 26. It builds for amd64 and arm64, and adds the other one to dpkg's architectures.
-# It installs its other tools from Debian and npm, and needs no Docker engine or image registry.
+# Run it as root on Debian 12, with Node.js 26 and micromamba. It builds for amd64 and arm64, and adds the other one to dpkg's
+# architectures. It installs its other tools from Debian, conda-forge and npm, and needs no Docker engine or image registry.
 # All files are built from the source archive, in build/dist-work. build/dist exists only after a build that succeeded.
 set -eu
 cd "$(dirname "$0")/.."
@@ -62,6 +62,7 @@ check_tags() {
 
 install_tools() {
     deploy/deps.sh --release
+    PATH=$(deploy/toolchain.sh)
     apt-get -q update # source packages and the base image come from the mirrors in apt's lists
     tests/deps.sh image node
     tests/deploy/kubernetes/run.sh --install

@@ -3,11 +3,11 @@
 #
 #   deploy/static.sh                build/static/baton, and build/static/NOTICES to distribute with it
 #   deploy/static.sh --libraries    only the libraries, which are cached in build/static/libraries
-#   deploy/static.sh --sources      the program, and the source packages of all that it contains in build/static/sources
+#   deploy/static.sh --sources      the program, and the sources of the Debian libraries that it contains in build/static/sources
 #
 # With DEB_HOST_ARCH (see target.sh) it cross-compiles, in build/static-ARCH.
 # libcurl is compiled from Debian's source package, with HTTP and HTTPS only. The other libraries are Debian's static ones.
-# Missing packages are installed by deploy/deps.sh, which needs root; nothing else does.
+# Missing packages are installed by deploy/deps.sh, which needs root; nothing else does. deploy/toolchain.sh provides the compiler.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
 . "$root/deploy/target.sh"
@@ -60,7 +60,7 @@ build_curl() (
     # shellcheck disable=SC2046,SC2086 # lists of options
     cmake -S curl-*/ -B build -G Ninja $cmake_cross --log-level=WARNING --no-warn-unused-cli -Wno-dev \
         -DCMAKE_INSTALL_PREFIX="$libraries" -DCMAKE_INSTALL_LIBDIR=lib -DCMAKE_INSTALL_MESSAGE=NEVER -DCMAKE_UNITY_BUILD="$(unity)" \
-        -DCMAKE_C_FLAGS='-Os -fPIE -ffunction-sections -fdata-sections -fstack-protector-strong -D_FORTIFY_SOURCE=2' \
+        -DCMAKE_C_FLAGS="-Os -fPIE -ffunction-sections -fdata-sections $hardening" \
         -DCMAKE_BUILD_TYPE=MinSizeRel -DCMAKE_C_FLAGS_MINSIZEREL='-DNDEBUG -DOPENSSL_init_ssl=defer_tls' \
         -DHTTP_ONLY=ON -DCURL_USE_OPENSSL=ON -DCURL_CA_BUNDLE=none -DCURL_CA_PATH=none \
         $(printf -- '-DCURL_DISABLE_%s=ON ' ALTSVC AWS COOKIES DOH GETOPTIONS HSTS NETRC NTLM PROGRESS_METER \
@@ -87,7 +87,7 @@ unity() {
 
 # archive NAME: compiles standard input into libNAME.a.
 archive() {
-    "${tool_prefix}gcc" -Os -fPIE -c -x c -o "$libraries/$1.o" - && "${tool_prefix}ar" rcs "$libraries/lib/lib$1.a" "$libraries/$1.o"
+    ${CC:-cc} -Os -fPIE -c -x c -o "$libraries/$1.o" - && "${tool_prefix}ar" rcs "$libraries/lib/lib$1.a" "$libraries/$1.o"
 }
 
 # libcurl initialises all of OpenSSL at startup, which takes longer than a whole plain HTTP request. It calls this in place of
@@ -118,10 +118,10 @@ detach_gnutls() {
         >"$libraries/lib/pkgconfig/libmicrohttpd.pc"
 }
 
-# The cache is stale when this script, a library's package or the available curl has changed.
+# The cache is stale when this script, the compiler, a library's package or the available curl has changed.
 build_libraries() {
-    key=$({ echo "$libraries" && cat "$root/deploy/static.sh" && dpkg-query -W "libssl-dev:$arch" "libmicrohttpd-dev:$arch" &&
-        apt-cache madison curl; } | cksum)
+    key=$({ echo "$libraries $hardening" && cat "$root/deploy/static.sh" && ${CC:-cc} --version &&
+        dpkg-query -W "libssl-dev:$arch" "libmicrohttpd-dev:$arch" && apt-cache madison curl; } | cksum)
     [ "$(cat "$libraries/key" 2>/dev/null)" != "$key" ] || return 0
     rm -rf "$libraries" "$work/cmake" && mkdir -p "$libraries"
     build_curl
@@ -140,10 +140,10 @@ build_program() {
     "${tool_prefix}strip" -o "$work/baton" "$work/cmake/bin/baton"
 }
 
-# The Debian packages whose archives the linker took code from, as NAME or NAME:ARCH.
+# The Debian packages whose archives the linker took code from, as NAME or NAME:ARCH. libgcc has a notice of its own.
 linked_packages() {
     sed -n 's|^\(/usr/[^ ]*\.a\)(.*|\1|p; s|^\(/lib/[^ ]*\.a\)(.*|\1|p' "$work/cmake/baton.map" | sort -u | xargs realpath |
-        grep -v -e "^$work/" -e '^/usr/local/' | xargs dpkg-query --search | sed 's/: .*//' | sort -u
+        grep -v -e "^$work/" -e '^/usr/local/' -e '/libgcc[^/]*$' | xargs dpkg-query --search | sed 's/: .*//' | sort -u
 }
 
 # SOURCE=VERSION of each library in the program.
@@ -155,7 +155,7 @@ linked_sources() {
 
 notices() {
     cat <<END
-baton is under the Apache License 2.0. This program also contains code from these source packages of Debian
+baton is under the Apache License 2.0. This program also contains code from libgcc, and from these source packages of Debian
 $(cat /etc/debian_version), which \`apt-get source NAME=VERSION\` and https://snapshot.debian.org/ provide:
 
 $(linked_sources | sed 's/^/    /')
@@ -166,7 +166,7 @@ deploy/static.sh in baton's source.
 END
     printf '\n======== curl ========\n\n'
     cat "$libraries/curl.copyright"
-    linked_packages | xargs "$root/deploy/notices.sh"
+    linked_packages | xargs "$root/deploy/notices.sh" --libgcc
 }
 
 download_sources() (
@@ -186,6 +186,7 @@ download_sources() (
 
 # Debian 13's libcrypto.a needs zlib and zstd.
 "$root/deploy/deps.sh" --client --release "libssl-dev:$arch" "zlib1g-dev:$arch" "libzstd-dev:$arch" dpkg-dev
+PATH=$("$root/deploy/toolchain.sh")
 build_libraries
 [ "$*" != --libraries ] || exit 0
 build_program

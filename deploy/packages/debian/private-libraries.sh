@@ -25,7 +25,7 @@ The source packages named below come with each release of baton, and are also
 at https://snapshot.debian.org/.
 END
 for name in libraft libaio; do
-    library=$("${CC:-cc}" -print-file-name="$(patchelf --print-needed sbin/batond | grep "^$name\.so")")
+    library=/usr/lib/$triplet/$(patchelf --print-needed sbin/batond | grep "^$name\.so")
     package=$(dpkg-query --search "$(realpath "$library")" | cut -d : -f 1)
     [ -n "$package" ] || {
         echo "private-libraries.sh: batond must be linked with Debian's $name: run deploy/deps.sh" >&2

@@ -49,7 +49,8 @@ uncommitted_change() {
 # Nothing is installed, so the build fails at helm, after the source archive.
 failed_build() {
     mkdir -p build/dist build/bin && touch build/dist/SHA256SUMS && ln -s /bin/true build/bin/apt-get &&
-        echo '#!/bin/sh' | tee deploy/deps.sh tests/deps.sh >tests/deploy/kubernetes/run.sh && git commit -qam 'install nothing' || return 1
+        echo '#!/bin/sh' | tee deploy/deps.sh tests/deps.sh >tests/deploy/kubernetes/run.sh &&
+        printf '#!/bin/sh\necho "$PATH"\n' >deploy/toolchain.sh && git commit -qam 'install nothing' || return 1
     fails_with 'did not finish' env PATH="$PWD/build/bin:$PATH" deploy/release.sh &&
         ls build/dist-work/incomplete/*.tar.gz && [ ! -e build/dist ] && [ -z "$(find build -name SHA256SUMS)" ]
 }
