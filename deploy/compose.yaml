@@ -64,7 +64,7 @@ services:
   # http://127.0.0.1:9090/alerts has the alerts of deploy/prometheus.
   prometheus:
     <<: *confined
-    image: docker.io/prom/prometheus:v3.5.0
+    image: docker.io/prom/prometheus:v3.15.1
     command: ["--config.file=/etc/prometheus/prometheus.yaml", "--storage.tsdb.path=/prometheus"]
     ports: ["127.0.0.1:9090:9090"]
     volumes: ["./prometheus:/etc/prometheus:ro,z", "prometheus:/prometheus"]
