@@ -19,13 +19,17 @@
 # For builders without BUILDPLATFORM. Docker's legacy builder needs this value; Buildah 1.28 would refuse it, but doesn't see it.
 ARG NATIVE=linux
 
-FROM --platform=${BUILDPLATFORM:-$NATIVE} debian:trixie-slim AS build
+# Debian with micromamba, for deploy/toolchain.sh. It must be the runtime's release of Debian, because batond is linked to its libraries.
+FROM --platform=${BUILDPLATFORM:-$NATIVE} docker.io/mambaorg/micromamba:2.9.0-debian13-slim AS build
+USER root
 # For deploy/target.sh.
 ARG BUILDARCH
 ARG TARGETARCH
 WORKDIR /src
 COPY deploy/deps.sh deploy/target.sh deploy/
 RUN deploy/deps.sh
+COPY deploy/toolchain.sh deploy/toolchain.sh
+RUN deploy/toolchain.sh
 # deploy/release.sh has built the static baton already, and mounts its folder at /prebuilt.
 COPY deploy/static.sh deploy/static.sh
 RUN [ -d /prebuilt ] || deploy/static.sh --libraries
@@ -33,7 +37,7 @@ COPY . .
 RUN . deploy/target.sh && static=/prebuilt \
     && if [ ! -d $static ]; then deploy/static.sh && static=build/static$cross; fi \
     && install -m 755 $static/baton / && install -m 644 $static/NOTICES /
-RUN . deploy/target.sh \
+RUN . deploy/target.sh && PATH=$(deploy/toolchain.sh) \
     && cmake -B build/plain -DCMAKE_BUILD_TYPE=Release $cmake_cross \
     && cmake --build build/plain -j "$(nproc)" --target batond \
     && cmake --install build/plain --strip --component batond

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Runs the quickstart or the tests in a Debian container. Both scripts hand over to this one on a system that deps.sh cannot serve.
-# It must work on macOS, so it uses only POSIX tools, and Docker or Podman.
+# Runs the quickstart or the tests in a Debian container. Both scripts hand over to this one on a system that deps.sh or toolchain.sh
+# cannot serve. It must work on macOS, so it uses only POSIX tools, and Docker or Podman.
 #
 #   deploy/container.sh --available            succeeds if Docker or Podman is installed
 #   deploy/container.sh quickstart [--stop]    the container stays up, and publishes the nodes' ports on this machine's loopback
@@ -8,11 +8,12 @@
 #   deploy/container.sh --remove               removes the containers, the image with the packages, and this checkout's build
 #
 # The container sees the checkout read-only at /baton, so its root user leaves no files there. /baton/build is a volume, which the
-# quickstart and the tests share. Logs are copied from it to the checkout's build/.
+# quickstart and the tests share. It also holds the compiler and CMake. Logs are copied from it to the checkout's build/.
 set -eu
 cd "$(dirname "$0")/.."
-base=docker.io/library/debian:trixie-slim # in full, or Podman may ask for the registry
-image=localhost/baton-dev
+base=docker.io/mambaorg/micromamba:2.9.0-debian13-slim # in full, or Podman may ask for the registry
+images=localhost/baton-dev
+image=$images:${base##*:} # an image that was made from another base is not reused
 volume=baton-build-$(pwd -P | cksum | cut -d ' ' -f 1) # one for each checkout: ninja would mistake another's objects for current ones
 demo=baton-quickstart
 
@@ -50,7 +51,7 @@ remove_container() {
 start() {
     from=$1
     shift
-    "$engine" run --detach --init --name "$container" --security-opt label=disable \
+    "$engine" run --detach --init --name "$container" --user root --security-opt label=disable \
         --volume "$PWD:/baton:ro" --volume "$volume:/baton/build" --workdir /baton "$@" "$from" sleep infinity >/dev/null
 }
 
@@ -72,7 +73,7 @@ make_image() {
 # prepare NAME: from here on, every exit removes the container of that name.
 prepare() {
     container=$1
-    say "baton's packages can't be installed on this system, so the work is done in a Debian container, with $engine. The checkout is /baton there."
+    say "This system lacks packages or tools that baton needs, so the work is done in a Debian container, with $engine. The checkout is /baton there."
     trap 'trap "" HUP INT TERM; remove_container' EXIT
     trap 'exit 129' HUP
     trap 'exit 130' INT
@@ -140,7 +141,9 @@ tests | 'tests '*)
             remove_container
         done
         ! "$engine" volume inspect "$volume" >/dev/null 2>&1 || "$engine" volume rm "$volume"
-        ! "$engine" image inspect "$image" >/dev/null 2>&1 || "$engine" image rm "$image"
+        for name in $("$engine" images --format '{{.Repository}}:{{.Tag}}' "$images"); do
+            "$engine" image rm "$name"
+        done
     done
     ;;
 *)

@@ -214,7 +214,8 @@ use_backports() {
 # ---- refusals ----
 
 archive_in_container="Docker or Podman builds the release archive into build/archive:
-  docker run --rm -v '${here%/*}:/baton:z' -v /baton/build/release -w /baton debian:13 deploy/archive.sh"
+  docker run --rm --user root -v '${here%/*}:/baton:z' -v /baton/build/release -e BATON_TOOLCHAIN=/opt/toolchain -w /baton \\
+    docker.io/mambaorg/micromamba:2.9.0-debian13-slim deploy/archive.sh"
 
 refuse_system() {
     fail "this script installs packages only on Debian 12 and later, on Ubuntu 24.04 and later, and on systems that derive from them.

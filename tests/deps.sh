@@ -69,7 +69,7 @@ packages() {
     systems) for_root mmdebstrap slirp4netns procps git ;;
     image) for_root buildah podman runc netavark iptables mmdebstrap ca-certificates ;;
     containers) for_root "$(packages image)" catatonit podman-compose aardvark-dns iproute2 procps prometheus "$(packages harness)" ;;
-    docker) for_root runc iptables iproute2 slirp4netns mmdebstrap git procps ;; # the engine: tests/deploy/docker/run.sh
+    docker) for_root runc iptables iproute2 slirp4netns mmdebstrap ca-certificates git procps ;; # the engine: tests/deploy/docker/run.sh
     release) echo git python3-venv qemu-user-static "$(packages packages)" "$(packages image)" "$(packages node)" ;;
     kubernetes) for_root runc iptables iproute2 openssl curl git procps python3 ;; # the rest: tests/deploy/kubernetes/tools.sh
     docs) for_root ansible-core sqlite3 systemd procps "$(packages python)" "$(packages e2e)" ;;

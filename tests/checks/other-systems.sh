@@ -10,6 +10,7 @@ mine=$(mktemp -d) || exit 1
 trap 'rm -rf "$mine"' EXIT
 . "$root/tests/checks.sh"
 checkout="$mine/my checkout"
+builder=$("$root/tests/deploy/containers/micromamba.sh" --name)
 cd "$root" && mkdir "$checkout" "$mine/bin" && cp --parents deploy/*.sh tests/*.sh "$checkout" && cd "$checkout" || exit 1
 for tool in awk cat chown cksum cut date dirname getconf grep head id ls mkdir mktemp rm sed sleep sort tail tar tr uname; do
     ln -s "$(command -v "$tool")" "$mine/bin"
@@ -62,7 +63,8 @@ called() { grep -q -- "$1" "$mine/calls"; }
 called_last() { tail -n 1 "$mine/calls" | grep -q -- "$1"; }
 
 explains() {
-    system fedora 43 && exits 1 "$1" && [ ! -s "$mine/calls" ] && printed "'fedora 43'" && printed 'Docker or Podman'
+    system fedora 43 && exits 1 "$1" && [ ! -s "$mine/calls" ] && printed "'fedora 43'" && printed 'Docker or Podman' &&
+        printed "$builder deploy/archive.sh"
 }
 
 quickstart_stays_up() {
@@ -72,7 +74,7 @@ quickstart_stays_up() {
 
 image_is_made_when_missing() {
     system fedora 43 podman && exits 0 tests/run.sh && ! called '|commit|' &&
-        when '*inspect*' 'exit 1' && exits 0 tests/run.sh && called '|docker.io/library/debian:' && called '|commit|' &&
+        when '*inspect*' 'exit 1' && exits 0 tests/run.sh && called "|$builder|" && called '|commit|' &&
         when '*deps.sh*' 'exit 100' && exits 100 tests/run.sh && ! called '|commit|' && called_last '|rm|'
 }
 

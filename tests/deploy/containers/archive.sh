@@ -1,25 +1,25 @@
 #!/bin/sh
 # The command of docs/operations/install.md that builds the archive without Debian, in a fresh clone. Run by `run.sh --archive`.
 #
-#   archive.sh IMAGE FOLDER    IMAGE: a minimal Debian 13. FOLDER: for what the test itself writes
+#   archive.sh FOLDER    FOLDER: for what the test itself writes
 set -u
-debian=$1
-mine=$2
+mine=$1
 root=$(cd "$(dirname "$0")/../../.." && pwd)
 clone=$root/build/containers/clone
 
 . "$root/tests/checks.sh"
 . "$root/tests/deploy/release/clone.sh"
 
-# apt needs the machine's network, and a bridge would leave rules in its firewall.
+# apt and micromamba need the machine's network, and a bridge would leave rules in its firewall.
 docker() {
     shift
     podman run --network host --pull never "$@"
 }
 
 is_built() {
-    rm -rf "$clone" && plain_clone "$clone" && cd "$clone" && podman tag "$debian" docker.io/library/debian:13 &&
-        docker run --rm -v "$PWD:/baton:z" -v /baton/build/release -w /baton debian:13 deploy/archive.sh
+    rm -rf "$clone" && plain_clone "$clone" && cd "$clone" &&
+        docker run --rm --user root -v "$PWD:/baton:z" -v /baton/build/release -e BATON_TOOLCHAIN=/opt/toolchain -w /baton \
+            docker.io/mambaorg/micromamba:2.9.0-debian13-slim deploy/archive.sh
 }
 
 installs() {

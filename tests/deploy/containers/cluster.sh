@@ -63,9 +63,15 @@ labels_are_true() {
 # In a shell of the image: everything in it that only the build needed, or that must not be in it.
 image_has_nothing_else() {
     podman run --rm --network none --entrypoint /bin/sh "$image" -c \
-        'for name in gcc cmake curl wget python3; do ! command -v $name || exit 1; done
-         ! find / -xdev \( -name "*cluster-key*" -o -name "*.c" -o -path "/var/lib/apt/lists/*" \) -print | grep . || exit 1
+        'for name in gcc cmake micromamba curl wget python3; do ! command -v $name || exit 1; done
+         ! find / -xdev \( -name "*cluster-key*" -o -name "*.c" -o -name "*conda*" -o -path "/var/lib/apt/lists/*" \) -print | grep . || exit 1
          test -s /usr/local/share/doc/baton/LICENSE'
+}
+
+# conda-forge's GCC adds an RPATH of its own, unless deploy/toolchain.sh prevents that.
+batond_has_no_rpath() {
+    podman run --rm --network none --entrypoint cat "$image" /usr/local/sbin/batond >"$mine/batond" &&
+        readelf --dynamic "$mine/batond" | tee "$mine/dynamic" && grep -q NEEDED "$mine/dynamic" && ! grep -E 'RPATH|RUNPATH' "$mine/dynamic"
 }
 
 # As on OpenShift.
@@ -330,6 +336,7 @@ cd "$root" || exit
 check 'the image is small' image_is_small
 check 'its labels are true' labels_are_true
 check 'it has no compiler, client, source or key' image_has_nothing_else
+check 'batond has no RPATH' batond_has_no_rpath
 check 'one node runs read-only without capabilities' one_node_runs_read_only
 check 'one node runs as any user in group 0' one_node_runs_as_any_user
 check 'a port that is a flag is healthy' port_may_be_a_flag

@@ -2,7 +2,7 @@
 # Makes a root file system of Debian 13 for run.sh. Like debian:trixie-slim it has no manuals and the like, and a dpkg that doesn't
 # wait for the disk after each file. They are removed at the end, since filtering each package takes longer.
 #
-#   debian.sh base FILE.tar [MIRROR]       what the Dockerfile begins FROM
+#   debian.sh base FILE.tar [MIRROR]       a stand-in for debian:trixie-slim
 #   debian.sh runtime FILE.tar [MIRROR]    the Dockerfile's stage `runtime`, for $ARCH and with $PACKAGES
 #
 # `runtime` needs no binfmt_misc: the packages' scripts run with this system's programs, and may change this system. So run it only

@@ -11,7 +11,7 @@
 # With DEB_HOST_ARCH (see deploy/target.sh), --build cross-compiles and leaves them in build/containers-ARCH.
 # PREBUILT names a folder of deploy/static.sh, whose baton is then not compiled again.
 #
-# Wants root. Debian's base image is made here by mmdebstrap instead of pulled; that and the image's packages need the
+# Wants root and micromamba. The base images are made here instead of pulled; that, the packages and the compiler need the
 # network. Images are kept below build/containers. Everything else is gone at the end, however it ends: it happens in
 # namespaces of its own (processes, mounts, network), with a storage of its own, so that it meets neither the machine's
 # containers nor its ports, and leaves no rules in its firewall.
@@ -22,6 +22,7 @@ root=$(cd "$here/../../.." && pwd)
 work=$root/build/containers
 image=localhost/baton
 from=docker.io/library/$(sed -n 's/^FROM \(.*\) AS runtime$/\1/p' "$root/deploy/Dockerfile")
+builder=$("$here/micromamba.sh" --name)
 runtime=localhost/baton-runtime$cross
 transient=/run/baton-containers # short, because sockets are in it
 KEPT_MIB=4096       # older layers of the build's cache are dropped beyond this
@@ -36,6 +37,7 @@ fail() {
     echo "containers are tested as root only"
     exit 77
 }
+command -v micromamba >/dev/null || { echo 'the compiler comes from conda-forge, which needs micromamba on the PATH' && exit 77; }
 
 if [ "${1:-}" != --inside ]; then
     case ${1:-} in
@@ -86,12 +88,12 @@ mirror() {
         awk '$2 == "Debian" && NF == 2 { print $1; exit }' | grep -v '//deb\.debian\.org/'
 }
 
-# base NAME: makes the image that the Dockerfile begins FROM.
-base() {
-    archive=$work/${1##*:}.tar
+# Makes the images that the Dockerfile's stages begin FROM.
+bases() {
     # shellcheck disable=SC2046 # no mirror, or one
-    [ -f "$archive" ] || TMPDIR=$transient "$here/debian.sh" base "$archive" $(mirror) || return 1
-    podman import "$archive" "$1"
+    [ -f "$work/debian.tar" ] || TMPDIR=$transient "$here/debian.sh" base "$work/debian.tar" $(mirror) || return 1
+    podman image exists "$from" || podman import "$work/debian.tar" "$from" || return 1
+    podman image exists "$builder" || "$here/micromamba.sh" buildah bud --isolation chroot --format docker --pull-never
 }
 
 # foreign_runtime NAME: makes what the Dockerfile's stage `runtime` would, which needs binfmt_misc for another architecture.
@@ -126,7 +128,7 @@ docker() {
 build() {
     # What another run left that was killed.
     podman pod rm --all --force --time 0 && podman rm --all --force --time 0 && podman volume prune --force && buildah rm --all || return 1
-    podman image exists "$from" || base "$from" || return 1
+    bases || return 1
     [ "$script" = --build ] || monitor || return 1
     [ -z "$cross" ] || foreign_runtime "$runtime" || return 1
     (cd "$root" && docker build -f deploy/Dockerfile -t localhost/baton .) && export_image
@@ -148,8 +150,8 @@ if [ -d "$work/storage" ] && [ "$(du -sm "$work/storage" 2>/dev/null | cut -f 1)
     rm -rf "$work/storage"
 fi
 if [ "$script" = --archive ]; then
-    podman image exists "$from" || base "$from" >"$work/build.log" 2>&1 || fail "Debian's image is made ($work/build.log)"
-    exec "$here/archive.sh" "$from" "$transient/test"
+    bases >"$work/build.log" 2>&1 || fail "the base images are made ($work/build.log)"
+    exec "$here/archive.sh" "$transient/test"
 fi
 build >"$work/build.log" 2>&1 </dev/null || {
     tail -n 40 "$work/build.log"

@@ -67,12 +67,13 @@ no_container_is_left() {
 }
 
 remove_leaves_nothing() {
-    exits 0 deploy/container.sh --remove && ! docker volume ls --quiet | grep baton-build && ! docker image inspect localhost/baton-dev
+    exits 0 deploy/container.sh --remove && ! docker volume ls --quiet | grep baton-build && ! docker images | grep baton-dev
 }
 
 make_system && cd "$clone" || exit 1
+docker tag debian:trixie-slim localhost/baton-dev || exit 1 # left by baton 1.2.0, and without micromamba
 . "$root/tests/deploy/docker/hand-over.sh"
 . "$root/tests/deploy/docker/compose.sh"
-check '--remove deletes the volume and the image' remove_leaves_nothing
+check '--remove deletes the volume and the images' remove_leaves_nothing
 cat "$mine/notes"
 checks_end

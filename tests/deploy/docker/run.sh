@@ -1,15 +1,17 @@
 #!/bin/sh
-# Starts a Docker engine, and runs a test with it. Needs root and a Debian mirror.
+# Starts a Docker engine, and runs a test with it. Needs root, micromamba, a Debian mirror and conda-forge.
 #
 #   tests/deploy/docker/run.sh [SCRIPT]    SCRIPT: another test, in place of readme.sh
 #
 # The engine is Debian 13's, unpacked below build/docker. It runs with the test in process, mount and network namespaces of their
-# own, so neither meets this machine's containers, ports or firewall. Only DNS and the mirror have a route, so no image can be pulled:
-# debian:trixie-slim is made here. The members of group $DOCKER_GROUP may use the engine. Its images and volumes are deleted at the end.
+# own, so neither meets this machine's containers, ports or firewall. Only DNS, the mirror and conda-forge have a route, so no image can be
+# pulled: the base images are made here. The members of group $DOCKER_GROUP may use the engine.
+# Its images and volumes are deleted at the end.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../../.." && pwd)
 work=$root/build/docker
+debian=$root/build/containers/debian.tar # shared with tests/deploy/containers
 transient=/run/baton-docker # short, because sockets are in it
 PACKAGES='docker.io docker-cli docker-buildx docker-compose containerd tini' # Debian 13's runc doesn't run on Debian 12
 GATEWAY=10.0.2.2 RESOLVER=10.0.2.3 # slirp4netns's
@@ -21,6 +23,16 @@ export DOCKER_GROUP=54321
 mirror() {
     # shellcheck disable=SC2016 # apt's fields
     apt-get indextargets --format '$(REPO_URI) $(LABEL)' | awk '$2 == "Debian" && NF == 2 { print $1; exit }'
+}
+
+# Prints where micromamba finds conda-forge unless it is configured otherwise, as in a container.
+conda_forge() {
+    micromamba info --no-rc --no-env | sed -n 's/^ *channels : //p'
+}
+
+# addresses_of URL...
+addresses_of() {
+    printf '%s\n' "$@" | sed 's|.*//\([^/:]*\).*|\1|' | xargs getent ahostsv4 | awk '{ print $1 }' | sort -u
 }
 
 trixie_apt() {
@@ -58,10 +70,11 @@ has_own_network() {
 
 outside() {
     [ "$(id -u)" -eq 0 ] || { echo 'Docker is tested as root only' && exit 77; }
-    mkdir -p "$work"
-    [ -f "$work/debian.tar" ] || "$here/../containers/debian.sh" base "$work/debian.tar" "$(mirror)"
+    command -v micromamba >/dev/null || { echo 'the compiler comes from conda-forge, which needs micromamba on the PATH' && exit 77; }
+    mkdir -p "$work" "${debian%/*}"
+    [ -f "$debian" ] || "$here/../containers/debian.sh" base "$debian" "$(mirror)"
     [ -d "$work/engine" ] || unpack_engine
-    addresses=$(getent ahostsv4 "$(mirror | sed 's|.*//\([^/:]*\).*|\1|')" | awk '{ print $1 }' | sort -u)
+    addresses=$(addresses_of "$(mirror)" "$(conda_forge)")
     rm -rf "$work/data"
     uplink=
     # shellcheck disable=SC2086 # a list of addresses
@@ -101,7 +114,8 @@ inside() {
         --exec-opt=native.cgroupdriver=cgroupfs --cgroup-parent="/$cgroup" --dns="$RESOLVER" --default-ulimit=nofile=20000:20000 \
         >"$work/dockerd.log" 2>&1 &
     poll docker info >/dev/null 2>&1 || { tail "$work/dockerd.log" && exit 1; }
-    docker import "$work/debian.tar" debian:trixie-slim >/dev/null
+    docker import "$debian" debian:trixie-slim >/dev/null
+    "$here/../containers/micromamba.sh" docker build --quiet >/dev/null
     exec "$script" "$transient/test"
 }
 
