@@ -56,7 +56,8 @@ def eslint(root: Path, files: list[str]) -> str:
 
 def tsc(root: Path, files: list[str]) -> str:
     """It sees a CommonJS module's class as a type only if that is exported as `exports.Name = Name`."""
-    options = "--noEmit --pretty false --allowJs --checkJs --strict --skipLibCheck --target es2022 --module esnext"
+    # Not es2026, which declares functions that Node.js 26 lacks.
+    options = "--noEmit --pretty false --allowJs --checkJs --strict --skipLibCheck --target es2025 --module esnext"
     options += " --moduleResolution bundler --moduleDetection force --types node"
     output = run(root, "tsc", *options.split(), "--typeRoots", TOOLS / "node_modules" / "@types", *files)
     # tsc also reports on the exempt files that these import. An indented line continues the previous error.

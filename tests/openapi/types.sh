@@ -10,5 +10,5 @@ cp requests.ts "$engine"
 contract=$(cd ../../openapi && pwd)/baton.yaml
 cd "$engine"
 node_modules/.bin/openapi-typescript "$contract" --output baton.d.ts
-node_modules/.bin/tsc --strict --noEmit --lib es2020 requests.ts
+node_modules/.bin/tsc --strict --noEmit --lib es2024 requests.ts # the newest of TypeScript 5, which openapi-typescript needs
 echo "requests.ts: all minimal requests type-check"

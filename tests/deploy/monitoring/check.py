@@ -95,7 +95,7 @@ def the_dashboard_is_one_for_grafana():
     shutil.copy(HERE / "board.ts", engine)
     text = f"import type {{ Board }} from './board';\nexport const board: Board = {BOARD.read_text(encoding='utf-8')};\n"
     (engine / "baton.ts").write_text(text, encoding="utf-8")
-    run("node_modules/.bin/tsc", "--noEmit", "--strict", "--skipLibCheck", "--types", "", "--target", "es2022", "--module", "esnext",
+    run("node_modules/.bin/tsc", "--noEmit", "--strict", "--skipLibCheck", "--types", "", "--target", "es2025", "--module", "esnext",
         "--moduleResolution", "bundler", "baton.ts", cwd=engine)  # fmt: skip
 
 
