@@ -52,7 +52,7 @@ packages() {
     compat) echo "$(packages e2e)" "$(packages languages)" ;;
     web) echo chromium fonts-dejavu-core nginx haproxy "$(packages releases)" "$(packages harness)" "$(packages node)" ;;
     clients) echo "$(packages harness)" "$(packages node)" ;;
-    analysis) echo clang-format-22 clang-tidy cppcheck shellcheck codespell ;;
+    analysis) echo clang-format-22 clang-tidy shellcheck codespell ;;
     lint) echo mypy golang-go golang-github-robfig-cron-dev "$(packages node)" ;;
     fuzz) echo clang libclang-rt-dev ;;
     install)

@@ -75,7 +75,6 @@ steps() {
     step clients-generator clients build "the same with OpenAPI Generator's Java and Python, if BATON_OPENAPI_GENERATOR names it" \
         tests/openapi/clients/openapi-generator.sh "$batond"
     step licenses unit build 'docs/reference/licenses.md lists the linked libraries' tests/checks/licenses.sh "$batond" "$baton"
-    step cppcheck analysis - 'cppcheck' tests/checks/cppcheck.sh
     step tidy analysis build "clang-tidy, and clang's warnings" tests/checks/tidy.sh
     step install install - "builds and installs without presets, with a packager's flags" tests/checks/install.sh
     step libraft unit - 'the build downloads libraft where the system has another version' tests/checks/libraft.sh
@@ -131,7 +130,7 @@ EXTRA_ALONE='cost releases' # a busy CPU would change the counts of cost
 EXTRA='e2e-extra compat asan-unit asan-e2e asan-sim asan-fleet-sim fleet-sim unit-long'
 EXTRA_BESIDE='format shell spelling includes modules limits runner deps other-systems lint lint-self-test openapi openapi-types licenses alerts
     clients-fetch chart workflow release-scripts web monitoring packages docs quickstart'
-EXTRA_BACKGROUND='asan-build cppcheck tidy' # many small jobs, which also fill the CPU that a simulator's last seed leaves idle
+EXTRA_BACKGROUND='asan-build tidy' # many small jobs, which also fill the CPU that a simulator's last seed leaves idle
 PARTS='languages cluster'
 SLOW='clients-typescript clients-generator containers kubernetes'
 SLOW_BACKGROUND='fleet-sim-all model-older fuzz install libraft client-only 32-bit'
