@@ -54,7 +54,7 @@ packages() {
     clients) echo "$(packages harness)" "$(packages node)" ;;
     analysis) echo clang-format-22 clang-tidy shellcheck codespell ;;
     lint) echo mypy golang-go golang-github-robfig-cron-dev "$(packages node)" ;;
-    fuzz) echo clang libclang-rt-dev ;;
+    fuzz) echo clang-22 libclang-rt-22-dev ;;
     install)
         echo dpkg-dev
         [ "$(uname -m)" != x86_64 ] || echo libc6-dev-i386

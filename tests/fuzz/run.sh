@@ -5,7 +5,7 @@
 #
 # --fixed starts from seed 1 and the repository's inputs alone, so that every run tries the same mutations.
 #
-# Ends with a line `N passed, N failed`, and with 0 when none failed. Builds the preset fuzz first (clang and its libFuzzer).
+# Ends with a line `N passed, N failed`, and with 0 when none failed. Builds the preset fuzz first (Clang 22 and its libFuzzer).
 #
 # A long run is the same with more seconds: `tests/fuzz/run.sh 86400 frame handshake` is a day for two. What reached new code stays in
 # build/fuzz/corpus/TARGET, and the next run begins with it. Inputs worth keeping, as few as reach the same, get into the repository by
