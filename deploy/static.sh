@@ -58,7 +58,7 @@ build_curl() (
     mkdir "$libraries/curl" && cd "$libraries/curl"
     unpack_curl
     # shellcheck disable=SC2046,SC2086 # lists of options
-    cmake -S curl-*/ -B build -G Ninja $cmake_cross --log-level=WARNING --no-warn-unused-cli -Wno-dev \
+    cmake -S curl-*/ -B build -G Ninja $cmake_cross --log-level=WARNING -Wno-unused-cli -Wno-author \
         -DCMAKE_INSTALL_PREFIX="$libraries" -DCMAKE_INSTALL_LIBDIR=lib -DCMAKE_INSTALL_MESSAGE=NEVER -DCMAKE_UNITY_BUILD="$(unity)" \
         -DCMAKE_C_FLAGS="-Os -fPIE -ffunction-sections -fdata-sections $hardening" \
         -DCMAKE_BUILD_TYPE=MinSizeRel -DCMAKE_C_FLAGS_MINSIZEREL='-DNDEBUG -DOPENSSL_init_ssl=defer_tls' \
