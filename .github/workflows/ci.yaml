@@ -24,22 +24,22 @@ jobs:
     steps:
       - name: Install git, without which the checkout has no history
         run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # the tests build the last release
           persist-credentials: false
       - name: Give the checkout to root, or git refuses it
         run: chown -R 0:0 .
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: mamba-org/setup-micromamba@v2 # for Kubernetes, ruff and actionlint
+      - uses: mamba-org/setup-micromamba@v3 # for GCC, CMake, Kubernetes, ruff and actionlint
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
       - run: .ci/run
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: logs
           path: build/tests/*.log
@@ -50,15 +50,18 @@ jobs:
     permissions:
       contents: read
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v3 # for GCC and CMake
+        with:
+          init-shell: none
       - name: Check that the commands stay on Ubuntu, although Docker is installed
-        run: deploy/deps.sh --check
+        run: deploy/deps.sh --check && deploy/toolchain.sh --check
       - run: deploy/quickstart.sh
       - run: tests/run.sh
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: ubuntu-logs
           path: |
@@ -72,7 +75,7 @@ jobs:
     permissions:
       contents: read
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: docker build -f deploy/Dockerfile -t localhost/baton .
@@ -97,16 +100,20 @@ jobs:
     steps:
       - name: Install git, without which the checkout has no history
         run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Give the checkout to root, or git refuses it
         run: chown -R 0:0 .
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
+      - uses: mamba-org/setup-micromamba@v3 # for GCC and CMake
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
       - run: deploy/release.sh "$GITHUB_REF_NAME"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: dist
           path: build/dist
@@ -121,7 +128,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: dist
       - run: sha256sum --check --strict SHA256SUMS
