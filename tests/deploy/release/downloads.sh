@@ -23,7 +23,7 @@ mine=$work/run scratch=$work/run debs=$2
 . "$root/tests/deploy/packages/systems.sh"
 version=$("$root/deploy/release.sh" --check) && mkdir -p "$mine" "$cache" && mount -t tmpfs tmpfs "$mine" &&
     cp -r "$debs" "$mine/downloads" && cd "$mine/downloads" || exit 1
-PATH=$root/build/kubernetes/bin:$PATH
+PATH=$root/build/kubernetes/bin:$("$root/deploy/toolchain.sh") || exit 1
 native=$(dpkg --print-architecture)
 foreign=$(printf '%s\n' amd64 arm64 | grep -vx "$native")
 export BATON_CLIENT_CONFIG=/dev/null BATON_ENDPOINT=http://127.0.0.1:7420
@@ -46,17 +46,36 @@ run_on() (
     exec chroot "$system" ${qemu:+/qemu} "$@"
 )
 
+# programs FOLDER...: lists the programs and libraries in $mine/programs.
+programs() {
+    find "$@" -type f -exec file {} + | sed -n 's/: *\(ELF\|current ar archive\).*//p' >"$mine/programs" && [ -s "$mine/programs" ]
+}
+
 # built_for ARCH FOLDER: all of its programs and libraries. Those for arm64 must also load with pages of 64 KiB, as RHEL can have.
 built_for() {
     machine=X86-64 page=4096
     [ "$1" = amd64 ] || machine=AArch64 page=65536
-    find "$2" -type f -exec file {} + | sed -n 's/: *\(ELF\|current ar archive\).*//p' >"$mine/programs" && [ -s "$mine/programs" ] &&
-        ! xargs readelf -h <"$mine/programs" | grep Machine: | grep -v "$machine" || return 1
+    programs "$2" && ! xargs readelf -h <"$mine/programs" | grep Machine: | grep -v "$machine" || return 1
     while read -r program; do
         readelf -lW "$program" | awk '$1 == "LOAD" { print $2, $3, $NF }' | while read -r offset address alignment; do
             [ $((alignment % page + (address - offset) % page)) = 0 ] || { echo "$program needs smaller pages" && exit 1; }
         done || return 1
     done <"$mine/programs"
+}
+
+# needs_no_toolchain ARCH: a user has neither the compiler's folder nor its libraries. The RPMs have the archive's programs.
+needs_no_toolchain() {
+    set -- "debs-$1" baton-static-*-"$1" "baton-$version-linux-$1" "image-$1/usr/local"
+    programs "$@" && xargs readelf -dW <"$mine/programs" >"$mine/dynamic" || return 1
+    ! sed -n 's/.*(R\(UN\)\?PATH).*\[\(.*\)\]/\2/p' "$mine/dynamic" | grep -vxF -e '$ORIGIN' -e '$ORIGIN/../lib/baton:/usr/lib/baton' &&
+        ! grep -E 'NEEDED.*lib(gcc_s|atomic|stdc)' "$mine/dynamic" && ! grep -rlE 'toolchain/|-conda-linux-gnu' "$@"
+}
+
+# needs_old_glibc ARCH: a new linker can also ask for features of the loader, with names such as GLIBC_ABI_DT_RELR.
+# Only the debs use the host's glibc.
+needs_old_glibc() {
+    programs "debs-$1" && xargs readelf -VW <"$mine/programs" | sed -n 's/.*Name: GLIBC_\([^ ]*\).*/\1/p' | sort -uV >"$mine/versions" &&
+        cat "$mine/versions" && [ "$(tail -n 1 "$mine/versions")" = 2.34 ]
 }
 
 # deb_files ARCH
@@ -127,11 +146,16 @@ image() {
         --ulimit nproc=1000:1000 -e BATON_INSECURE=1 "localhost/baton:$version" --node n1 && poll docker exec baton healthcheck.sh
 }
 
+# names_libgcc NOTICES: with its version and its licence.
+names_libgcc() {
+    grep -E '^libgcc is .* from .*[0-9]+\.[0-9]' "$1" && grep -x 'GCC RUNTIME LIBRARY EXCEPTION' "$1"
+}
+
 # static_files ARCH: its folder is the root directory, so there is no library to load.
 static_files() {
     (cd "$1" && tar -xf baton-static-*.tar.gz -C ..) && built_for "$1" baton-static-*-"$1" &&
         run_on "$1" baton-static-*-"$1" /baton --version | grep -F "baton $version" &&
-        grep 'GNU LESSER GENERAL PUBLIC LICENSE' baton-static-*-"$1"/NOTICES
+        grep 'GNU LESSER GENERAL PUBLIC LICENSE' baton-static-*-"$1"/NOTICES && names_libgcc baton-static-*-"$1"/NOTICES
 }
 
 static_program() {
@@ -211,6 +235,8 @@ for arch in "$foreign" "$native"; do # the image that is loaded last keeps the n
     check "the archive for $arch runs in an empty root" archive_files "$arch"
     check "the RPMs for $arch have the archive's programs, and need no library" rpm_files "$arch"
     check "the image for $arch loads" image_files "$arch"
+    check "no file for $arch needs or names the toolchain" needs_no_toolchain "$arch"
+    ! grep -q '^12\.' /etc/debian_version || check "the debs for $arch need only glibc 2.34" needs_old_glibc "$arch"
 done
 check "the debs for $foreign run under qemu" foreign_debs
 check "the image for $foreign has the same packages, user and CAs, and serves under qemu" foreign_image
