@@ -387,7 +387,9 @@ static int probe_open(int directory)
     (void)snprintf(name, sizeof name, "probe-%ld.tmp", (long)getpid());
     fd = openat(directory, name, O_CREAT | O_EXCL | O_RDWR | O_DIRECT | O_CLOEXEC, 0600);
     if (fd >= 0 || errno == EINVAL) { /* with EINVAL, the file was created before O_DIRECT was rejected */
+        int os_error = fd >= 0 ? 0 : EINVAL;
         (void)unlinkat(directory, name, 0);
+        errno = os_error;
     }
     return fd;
 }
@@ -420,8 +422,8 @@ static bool probe_aio(struct disk_uv *uv)
     CHECK(block != NULL);
     memset(block, 0, LIMIT_BLOCK_BYTES);
     int fd = probe_open(uv->directory);
+    int os_error = fd >= 0 || errno == EINVAL || errno == EOPNOTSUPP ? 0 : errno; /* without O_DIRECT: no error */
     bool taken = fd >= 0 && probe_write(uv, fd, block);
-    int os_error = errno == EINVAL || errno == EOPNOTSUPP ? 0 : errno; /* O_DIRECT is unsupported: no error */
     if (fd >= 0) {
         (void)close(fd);
     }
