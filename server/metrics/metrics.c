@@ -53,7 +53,7 @@ struct metrics {
     int64_t backup_wall_ms; /* the last backup download; 0: none since startup */
     struct histogram turns;
     const char *paths[PATHS];
-    size_t n_paths;
+    uint8_t n_paths;
     unsigned statuses[STATUSES];
     size_t n_statuses;
     uint8_t status_places[STATUS_MAX + 1]; /* by HTTP status: its index in `statuses` plus 1; 0: unknown */

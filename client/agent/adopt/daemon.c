@@ -61,8 +61,9 @@ static long debian_revision(void)
     FILE *output = tmpfile();
     if (output != NULL) {
         (void)system_run_into((const char *[]){"sh", "-c", "dpkg-query --show cron 2>&1", NULL}, output);
-        rewind(output);
-        line[fread(line, 1, sizeof line - 1, output)] = 0;
+        if (fseek(output, 0, SEEK_SET) == 0) {
+            line[fread(line, 1, sizeof line - 1, output)] = 0;
+        }
         (void)fclose(output);
     }
     const char *revision = after(line, "cron\t3.0pl1-");

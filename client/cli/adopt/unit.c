@@ -9,6 +9,7 @@
 #include "cli/adopt/unit.h"
 #include "lib/call.h"
 #include "shared/system/errors.h"
+#include "shared/system/system.h"
 #include "shared/system/text.h"
 
 #define UNIT_FILE "/etc/systemd/system/" ADOPT_UNIT
@@ -62,13 +63,15 @@ int unit_check_service(const struct common *service)
  * needs the same permission as running the job. */
 bool unit_check_rights(const struct common *service, FILE *listing)
 {
+    if (fseek(listing, 0, SEEK_SET) != 0) {
+        return system_fail("read", "the list of jobs");
+    }
     struct baton *client;
     if (common_open(service, &client) != OPTIONS_GO_ON) {
         return false;
     }
     json_t *body = system_require(json_pack("{sI}", "token", ((json_int_t)1 << 53) - 1));
     bool is_allowed = true;
-    rewind(listing);
     for (char id[256]; fscanf(listing, "%255s%*[^\n]", id) == 1;) {
         char path[PATH_MAX];
         struct baton_result result;

@@ -266,8 +266,8 @@ static bool parts_read(struct request *request, struct part *policy, struct part
 
 /* ---- timetable checks: done before any write, so that an invalid timetable leaves the policy unchanged ---- */
 
-/* `option` is the option that an error about the expression names. `timezone` may be NULL. */
-static bool cron_check(const char *option, const char *cron, const char *timezone)
+/* `option` is the option that an error about the expression names. `zone_name` may be NULL. */
+static bool cron_check(const char *option, const char *cron, const char *zone_name)
 {
     struct timetable timetable;
     struct zone zone;
@@ -278,13 +278,13 @@ static bool cron_check(const char *option, const char *cron, const char *timezon
         command_complain("%s: %s", option, why);
         return false;
     }
-    if (prefix[0] != 0 && timezone != NULL) {
+    if (prefix[0] != 0 && zone_name != NULL) {
         command_complain("the cron expression already names the time zone %s: omit --timezone, or give --cron without "
                          "a zone",
                          prefix);
         return false;
     }
-    const char *name = timezone != NULL ? timezone : prefix[0] != 0 ? prefix : "UTC";
+    const char *name = zone_name != NULL ? zone_name : prefix[0] != 0 ? prefix : "UTC";
     if (!zone_make(&zone, name, now_s, why, sizeof why)) {
         command_complain("%s: %s", prefix[0] != 0 ? "--cron" : "--timezone", why);
         return false;
@@ -319,7 +319,7 @@ static bool timetable_check(const struct part *timetable, const struct part *pol
                             const struct timetable_options *options)
 {
     const char *cron = json_string_value(json_object_get(timetable->body, "cron"));
-    const char *timezone = json_string_value(json_object_get(timetable->body, "timezone"));
+    const char *zone_name = json_string_value(json_object_get(timetable->body, "timezone"));
     if (cron == NULL && json_object_get(timetable->body, "every_ms") == NULL) {
         command_complain("a new timetable requires either --cron or --every (see baton schedule set --help)");
         return false;
@@ -330,7 +330,7 @@ static bool timetable_check(const struct part *timetable, const struct part *pol
     }
     bool moves_cron = cron != NULL && (part_changes(timetable, "cron") || part_changes(timetable, "timezone"));
     return window_check(timetable, policy) &&
-           (!moves_cron || cron_check(options->every != NULL ? "--every" : "--cron", cron, timezone));
+           (!moves_cron || cron_check(options->every != NULL ? "--every" : "--cron", cron, zone_name));
 }
 
 /* Applies `changes` to each host's timetable, checks the results, and fills `rolling->writes`. A host that already has
