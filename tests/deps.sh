@@ -52,9 +52,9 @@ packages() {
     compat) echo "$(packages e2e)" "$(packages languages)" ;;
     web) echo chromium fonts-dejavu-core nginx haproxy "$(packages releases)" "$(packages harness)" "$(packages node)" ;;
     clients) echo "$(packages harness)" "$(packages node)" ;;
-    analysis) echo clang-format-22 clang-tidy shellcheck codespell ;;
+    analysis) echo clang-format-22 clang-tidy-22 shellcheck codespell ;;
     lint) echo mypy golang-go golang-github-robfig-cron-dev "$(packages node)" ;;
-    fuzz) echo clang-22 libclang-rt-22-dev ;;
+    fuzz) echo clang-22 libclang-rt-22-dev llvm-22 ;; # llvm: names the functions in a report
     install)
         echo dpkg-dev
         [ "$(uname -m)" != x86_64 ] || echo libc6-dev-i386

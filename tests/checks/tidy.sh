@@ -5,8 +5,7 @@
 #
 # The static analyzer takes nearly all of the time. Without --all it has a smaller budget per function, and skips the tests.
 #
-# The list of checks has patterns, so another release of clang-tidy checks something else. It is written for 14, Debian
-# 12's; where there is no 14 (Debian 13 has 19) this says so and ends with 77: not checked.
+# The list of checks has patterns, so another release of clang-tidy checks something else, and only 22 will do.
 set -eu
 cd "$(dirname "$0")/../.."
 nodes=12000
@@ -18,34 +17,28 @@ if [ "${1:-}" = --all ]; then
 fi
 build=${1:-build/release}
 
-version=$(clang-tidy --version 2>&1 | grep version || :)
-case $version in
-*"version 14."*) ;;
-*)
-    echo "clang-tidy 14 only, and here is: $version"
-    exit 77
-    ;;
-esac
+command -v clang-tidy-22 >/dev/null || {
+    echo "tidy.sh: clang-tidy-22 isn't installed: tests/deps.sh analysis" >&2
+    exit 1
+}
 [ -f "$build/compile_commands.json" ] || {
     echo "tidy.sh: $build isn't built: tests/run.sh build" >&2
     exit 1
 }
-scratch=$(mktemp -d)
-trap 'rm -rf "$scratch"' EXIT
-output=$scratch/output
-sed 's/ -fzero-init-padding-bits=unions//' "$build/compile_commands.json" >"$scratch/compile_commands.json" # clang rejects this option
+output=$(mktemp)
+trap 'rm -f "$output"' EXIT
 status=0
 
 # tidy FOLDERS CHECKS: without _FORTIFY_SOURCE, whose macros hide the C library's functions from the checks.
 tidy() {
-    run-clang-tidy -quiet -j "$(nproc)" -p "$scratch" -checks="$2" -extra-arg=-U_FORTIFY_SOURCE -extra-arg=-O0 -extra-arg=-Werror \
+    run-clang-tidy-22 -clang-tidy-binary clang-tidy-22 -quiet -hide-progress -j "$(nproc)" -p "$build" -checks="$2" \
+        -extra-arg=-U_FORTIFY_SOURCE -extra-arg=-O0 -extra-arg=-Werror \
         -extra-arg=-Xclang -extra-arg=-analyzer-config -extra-arg=-Xclang -extra-arg="max-nodes=$nodes" \
         "^$PWD/($1)/.*\\.c\$" >>"$output" 2>&1 || status=1
 }
 
 tidy 'server|client' ''
 tidy tests "$test_checks"
-# Without colours, which it can't be talked out of, and without its remarks about itself.
-sed 's/\x1b\[[0-9;]*m//g' "$output" |
-    grep -vE '^clang-tidy(-14)? |^[0-9]+ warnings? (generated|treated)|^Suppressed |^Use -header|^$' || :
+# Without its remarks about itself.
+grep -vE '^\[[0-9]+/[0-9]+\] .*Processing file |^[0-9]+ warnings? (generated|treated)|^$' "$output" || :
 exit "$status"
