@@ -22,7 +22,7 @@ batond=build/release/bin/batond
 steps() {
     #    name packages after description command
     step build unit - 'the release preset' build release
-    step slow - build 'the tier of tests/run.sh that CI leaves out' tests/run.sh slow
+    step slow - build 'the tier of tests/run.sh that CI leaves out' with_layers tests/run.sh slow
     step e2e-long e2e build 'the end-to-end tests that are marked long' \
         tests/e2e/run.sh "$batond" --long -test_capacity -test_million -test_monitoring -test_10000_firings -test_1000_rounds \
         -test_a_real_ldap
@@ -39,7 +39,7 @@ steps() {
         repeat BATON_FROZEN_ROUNDS=500 tests/e2e/run.sh "$batond" frozen_processes
     step debian-13 systems - "the README's two commands, as a user with sudo on a fresh Debian 13" tests/deploy/systems/run.sh debian-13
     step ubuntu-stand-in systems - 'the same on a stand-in for Ubuntu, with gcc 15, CMake 4 and cmocka 2' tests/deploy/systems/run.sh ubuntu-stand-in
-    step image containers - 'the container image' tests/deploy/containers/run.sh --build
+    step image containers - 'the container image' with_layers tests/deploy/containers/run.sh --build
     step docker docker - "the README's commands on a real Docker engine, as on a system that deps.sh cannot serve" tests/deploy/docker/run.sh
     step kubernetes-dns kubernetes image 'the Kubernetes scenarios where DNS caches all responses for 30 s' \
         env DNS_CACHE=30 tests/deploy/kubernetes/scenarios.sh install upgrade scale rollback manifests recovery
@@ -104,6 +104,11 @@ repeat() {
     export "${1%=*}=$(scaled "${1#*=}")"
     shift
     "$@"
+}
+
+# Buildah keeps the layers of the container image, so the steps `slow` and `image` compile it only once.
+with_layers() {
+    BUILDAH_LAYERS=true "$@"
 }
 
 # By default ThreadSanitizer keeps a process for a second after its end, which tests of restarts would notice.
