@@ -5,7 +5,7 @@
 #   deploy/container.sh --available            succeeds if Docker or Podman is installed
 #   deploy/container.sh quickstart [--stop]    the container stays up, and publishes the nodes' ports on this machine's loopback
 #   deploy/container.sh tests [ARGUMENT...]    the container is removed at the end
-#   deploy/container.sh --remove               removes the containers, the image with the packages, and this checkout's build
+#   deploy/container.sh --remove               removes the containers, the images with the packages, and this checkout's build
 #
 # The container sees the checkout read-only at /baton, so its root user leaves no files there. /baton/build is a volume, which the
 # quickstart and the tests share. It also holds the compiler and CMake. Logs are copied from it to the checkout's build/.
@@ -141,7 +141,7 @@ tests | 'tests '*)
             remove_container
         done
         ! "$engine" volume inspect "$volume" >/dev/null 2>&1 || "$engine" volume rm "$volume"
-        for name in $("$engine" images --format '{{.Repository}}:{{.Tag}}' "$images"); do
+        for name in $("$engine" images --format '{{.Repository}}:{{.Tag}}' | grep "^$images:"); do
             "$engine" image rm "$name"
         done
     done
