@@ -13,7 +13,7 @@ test_checks='-clang-analyzer-*'
 if [ "${1:-}" = --all ]; then
     shift
     nodes=225000 # the analyzer's default
-    test_checks=
+    test_checks=-clang-analyzer-unix.Stream # it doesn't know that a failed assertion of cmocka ends the test
 fi
 build=${1:-build/release}
 
