@@ -1,12 +1,33 @@
+# Another project builds only libbaton, and may do so with older tools than those that are required below.
 if(NOT CMAKE_SOURCE_DIR STREQUAL CMAKE_CURRENT_SOURCE_DIR)
     include(${CMAKE_CURRENT_LIST_DIR}/client/lib/subproject.cmake)
     return()
 endif()
 
-cmake_minimum_required(VERSION 3.25...4.4)
-project(baton VERSION 1.2.0 LANGUAGES C)
+function(refuse_tool found)
+    message(FATAL_ERROR "baton needs CMake 4.4, and GCC 16 or Clang 22, but found ${found}. To get them, run:\n"
+                        "  tools=$(deploy/toolchain.sh) && PATH=$tools\n"
+                        "Then repeat the cmake command with --fresh, because a build folder keeps its first compiler.")
+endfunction()
 
-set(CMAKE_C_STANDARD 11)
+function(require_compiler language)
+    set(id ${CMAKE_${language}_COMPILER_ID})
+    set(version ${CMAKE_${language}_COMPILER_VERSION})
+    set(oldest_GNU 16)
+    set(oldest_Clang 22)
+    if(NOT DEFINED oldest_${id} OR version VERSION_LESS oldest_${id})
+        refuse_tool("${CMAKE_${language}_COMPILER} (${id} ${version})")
+    endif()
+endfunction()
+
+if(CMAKE_VERSION VERSION_LESS 4.4)
+    refuse_tool("CMake ${CMAKE_VERSION}")
+endif()
+cmake_minimum_required(VERSION 4.4)
+project(baton VERSION 1.2.0 LANGUAGES C)
+require_compiler(C)
+
+set(CMAKE_C_STANDARD 23) # client/lib, and the tests that stand for its users' programs, set an older one
 set(CMAKE_C_EXTENSIONS ON) # POSIX and GNU calls of glibc
 set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
@@ -40,8 +61,10 @@ if(BATON_TESTS AND BATON_CLIENT_ONLY)
     message(FATAL_ERROR "The tests need the server: turn BATON_TESTS off for a client-only or static build")
 elseif(BATON_TESTS)
     enable_language(CXX) # client/lib/cpp/baton.hpp
+    require_compiler(CXX)
     set(CMAKE_CXX_STANDARD 23)
     set(CMAKE_CXX_STANDARD_REQUIRED ON)
+    set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # there are none, and Clang would need another program for it
 else()
     # ctest reads this file. Without it, ctest would find no tests and report success.
     file(WRITE ${PROJECT_BINARY_DIR}/CTestTestfile.cmake
@@ -54,11 +77,9 @@ pkg_check_modules(MHD REQUIRED IMPORTED_TARGET libmicrohttpd>=0.9.75)
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson>=2.14)
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.76) # client/lib/curl_options.h
 
-# Since GCC 15, initializing a union leaves the bytes beyond that member undefined. protobuf-c's generated code needs them to be zero.
-# The option covers all code, including libraft, so that no compiler changes what a union holds.
-if(CMAKE_C_COMPILER_ID STREQUAL GNU AND CMAKE_C_COMPILER_VERSION VERSION_GREATER_EQUAL 15)
-    add_compile_options(-fzero-init-padding-bits=unions)
-endif()
+# When GCC initializes a union, it leaves the bytes beyond that member undefined. protobuf-c's generated code needs them to be zero,
+# or batond crashes. The option covers all code, including libraft. Clang zeroes these bytes without an option.
+add_compile_options($<$<COMPILE_LANG_AND_ID:C,GNU>:-fzero-init-padding-bits=unions>)
 
 if(NOT BATON_CLIENT_ONLY)
     pkg_check_modules(UV REQUIRED IMPORTED_TARGET libuv>=1.44)
@@ -74,20 +95,30 @@ if(NOT BATON_CLIENT_ONLY)
     include(server/replica/libraft/libraft.cmake) # before the options below, which are meant for baton's own code
 endif()
 
-add_compile_options(-Wall -Wextra $<$<BOOL:${BATON_WERROR}>:-Werror> -Wshadow -Wpointer-arith -Wwrite-strings -Wvla -fno-common
-                    -fstack-protector-strong $<$<COMPILE_LANGUAGE:C>:-Wstrict-prototypes$<SEMICOLON>-Wmissing-prototypes>)
+add_compile_options(-Wall -Wextra $<$<BOOL:${BATON_WERROR}>:-Werror> -Wshadow -Wpointer-arith -Wwrite-strings -Wvla -Wkeyword-macro
+                    "$<$<COMPILE_LANGUAGE:C>:-Wstrict-prototypes;-Wmissing-prototypes;-Wmissing-variable-declarations>"
+                    $<$<COMPILE_LANG_AND_ID:C,GNU>:-Wflex-array-member-not-at-end> -fstack-protector-strong)
 add_compile_definitions(_GNU_SOURCE BATON_VERSION="${PROJECT_VERSION}")
 if(CMAKE_C_FLAGS MATCHES "--coverage") # headers are not reported, and counting in them would take most of the time
     add_compile_options("-fprofile-exclude-files=[.]h$")
 endif()
+
+# harden(SETTING OPTION): adds the option, unless the builder's own flags mention the setting.
+function(harden setting option)
+    string(TOUPPER ${CMAKE_BUILD_TYPE} type)
+    if(NOT "${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_${type}} ${CMAKE_CXX_FLAGS}" MATCHES ${setting})
+        add_compile_options(${option})
+    endif()
+endfunction()
+
 if(CMAKE_BUILD_TYPE MATCHES "Rel")
-    # The builder's choice of a level wins, and so does the compiler's default, which is 3 on Ubuntu.
-    include(CheckSymbolExists)
-    set(CMAKE_REQUIRED_FLAGS -O2)
-    check_symbol_exists(_FORTIFY_SOURCE stddef.h COMPILER_FORTIFIES)
-    unset(CMAKE_REQUIRED_FLAGS)
-    if(NOT COMPILER_FORTIFIES AND NOT "${CMAKE_C_FLAGS} ${CMAKE_CXX_FLAGS}" MATCHES "_FORTIFY_SOURCE")
-        add_compile_options(-D_FORTIFY_SOURCE=2)
+    harden(_FORTIFY_SOURCE "SHELL:-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3") # some compilers define a level themselves
+    harden(stack-clash-protection -fstack-clash-protection)
+    if(CMAKE_C_COMPILER_ARCHITECTURE_ID MATCHES "x86_64|i686")
+        harden(cf-protection -fcf-protection)
+    endif()
+    if(NOT BATON_SANITIZE) # zeroes would hide the use of a variable that was never set
+        harden("trivial-auto-var-init|-fsanitize=" -ftrivial-auto-var-init=zero)
     endif()
     # Position-independent code may else not inline a function that others can call; and all symbols are bound at the start anyway.
     add_compile_options(-fno-semantic-interposition -fno-plt)

@@ -31,7 +31,8 @@ add_library(baton_objects OBJECT
     secret.c
     show.c
     trust.c)
-set_target_properties(baton_objects PROPERTIES C_VISIBILITY_PRESET hidden)
+# C11, because other projects compile these files with their own tools: see subproject.cmake.
+set_target_properties(baton_objects PROPERTIES C_STANDARD 11 C_VISIBILITY_PRESET hidden)
 target_include_directories(baton_objects PUBLIC ${PROJECT_SOURCE_DIR}/client)
 target_link_libraries(baton_objects PUBLIC PkgConfig::JANSSON PRIVATE PkgConfig::CURL)
 

@@ -87,7 +87,7 @@ function(libraft_build tarball)
     list(FILTER sources EXCLUDE REGEX "/(uv[a-z_]*|fixture|syscall|compress)[.]c$")
 
     add_library(libraft STATIC ${sources})
-    set_target_properties(libraft PROPERTIES OUTPUT_NAME raft ARCHIVE_OUTPUT_DIRECTORY "${home}")
+    set_target_properties(libraft PROPERTIES C_STANDARD 11 OUTPUT_NAME raft ARCHIVE_OUTPUT_DIRECTORY "${home}")
     target_include_directories(libraft PUBLIC "${source}/include")
     # NDEBUG in every build type, as in Debian's package: the workarounds are written for a library without assertions.
     target_compile_definitions(libraft PRIVATE _GNU_SOURCE NDEBUG V0_ENABLED)
