@@ -6,8 +6,8 @@
 #   deploy/quickstart.sh          run it (again: starts over)
 #   deploy/quickstart.sh --stop   end the agents and the cluster, and remove what they left
 #
-# On a system that deps.sh cannot serve, container.sh runs this script in a container. It then sets QUICKSTART_SHELL to the command
-# that opens a shell there.
+# On a system that deps.sh or toolchain.sh cannot serve, container.sh runs this script in a container. It then sets QUICKSTART_SHELL
+# to the command that opens a shell there.
 set -eu
 
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -151,6 +151,12 @@ run_job() {
     say "   $1 $2: $(say "$report" | sed -n 's/^result[[:space:]]*\(exit_code, \)\?//p')"
 }
 
+# runs_here [--stop]: a demo that was started here is stopped here, even from a shell that has other tools on its PATH.
+runs_here() {
+    [ "${1:-}" != --stop ] || [ ! -d "$home" ] || return 0
+    "$root/deploy/deps.sh" --check && "$root/deploy/toolchain.sh" --check
+}
+
 case ${1:-} in
 '' | --stop) ;;
 *)
@@ -158,7 +164,7 @@ case ${1:-} in
     exit 64
     ;;
 esac
-if "$root/deploy/container.sh" --available && ! "$root/deploy/deps.sh" --check; then
+if "$root/deploy/container.sh" --available && ! runs_here "$@"; then
     exec "$root/deploy/container.sh" quickstart ${1:+"$1"}
 fi
 if [ "${1:-}" = --stop ]; then
@@ -167,8 +173,9 @@ if [ "${1:-}" = --stop ]; then
     exit 0
 fi
 
-say "1. Packages (deploy/deps.sh)"
+say "1. Packages and tools (deploy/deps.sh, deploy/toolchain.sh)"
 "$root/deploy/deps.sh"
+PATH=$("$root/deploy/toolchain.sh")
 say "2. Build (build/release)"
 mkdir -p "$root/build"
 # The target has all that `cmake --install` installs, and no tests.

@@ -82,7 +82,8 @@ from_conda() {
 # loads a library of this GCC, because it needs the sanitizer's.
 compiler_script() {
     script "$1" <<END
-conda=\${0%/*}/../conda
+self=\$(readlink -f "\$0")
+conda=\${self%/bin/*}/conda
 case " \$* " in *" -fsanitize="*) set -- "\$@" -Xlinker -rpath -Xlinker "\$conda/lib" ;; esac
 exec "\$conda/bin/$triplet-$2" --sysroot=/ ${3:-} "\$@"
 END
@@ -126,23 +127,34 @@ can_provide() {
     [ -d "$home/$1/bin" ] || { [ -n "$platform" ] && command -v micromamba >/dev/null; }
 }
 
+# version_of PROGRAM
+version_of() {
+    command -v "$1" >/dev/null || { echo none && return; }
+    "$1" --version 2>&1 | head -n 1
+}
+
 refuse() {
-    fail "baton is built with GCC $gcc_version or Clang $clang_version, and CMake $cmake_version. The PATH has no $1 or later.
+    fail "baton needs CMake $cmake_version, and GCC $gcc_version or Clang $clang_version. The PATH has:
+  cc:    $(version_of cc)
+  c++:   $(version_of c++)
+  cmake: $(version_of cmake)
 Install one of these, and repeat the command:
-  - those tools, as cc, c++ and cmake on the PATH;
+  - those tools, or later versions;
   - micromamba (https://mamba.readthedocs.io), with which this script installs them on Linux for x86-64 and arm64;
   - for deploy/quickstart.sh and tests/run.sh, Docker or Podman: they then use a Debian container."
 }
 
 # ---- build folders ----
 
-# CMake keeps the compiler that a build folder had first, even if that is too old or has moved.
+# CMake keeps the compiler that a build folder had first, even if that is too old or gone.
+# A folder that was configured under another path is left alone: in a container, it is the host's.
 reset_old_builds() {
     for cache in "$root"/build/*/CMakeCache.txt; do
         [ -w "$cache" ] || continue
+        [ "$(readlink -f "$(sed -n 's/^CMAKE_CACHEFILE_DIR:INTERNAL=//p' "$cache")")" = "$(readlink -f "${cache%/*}")" ] || continue
         sed -nE 's/^CMAKE_(C|CXX)_COMPILER:[A-Z]*=//p' "$cache" | while read -r compiler; do
             ! is_new "$compiler" || continue
-            say "${cache%/*} was configured with $compiler, and must be configured again"
+            say "resetting ${cache%/*}, because its compiler $compiler is too old or gone"
             rm -rf "$cache" "${cache%/*}/CMakeFiles"
             break
         done
@@ -166,7 +178,9 @@ esac
 needed=$(compiler_folder)
 has_cmake || needed="$needed cmake-$cmake_version"
 for tool in $needed; do
-    can_provide "$tool" || { ! "$only_check" && refuse "$tool"; } || exit 1
+    ! can_provide "$tool" || continue
+    "$only_check" || refuse
+    exit 1
 done
 ! "$only_check" || exit 0
 

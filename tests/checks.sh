@@ -34,6 +34,11 @@ poll() {
     done
 }
 
+# lacks PATTERN FILE: fails on an empty file too.
+lacks() {
+    [ -s "$2" ] && ! grep -E -m 5 -- "$1" "$2"
+}
+
 # The last line, and the status to leave with.
 checks_end() {
     printf '%d passed, %d failed\n' "$passed" "$failed"

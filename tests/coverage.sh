@@ -12,6 +12,7 @@ build=build/coverage
 jobs=$(nproc)
 status=0
 
+PATH=$(deploy/toolchain.sh) || exit
 cmake --preset coverage >/dev/null
 cmake --build --preset coverage -j "$jobs" >/dev/null
 tests/coverage.py "$build" clear

@@ -8,7 +8,7 @@
 # Steps install their npm packages themselves, below build/. Packages for tests that need root are installed only for root.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-ALL='unit ordinary e2e languages generator compat web clients node analysis lint fuzz install client-only bench monitoring packages systems image containers docker release kubernetes docs'
+ALL='unit ordinary e2e languages generator compat web clients node analysis lint fuzz old-tools install client-only bench monitoring packages systems image containers docker release kubernetes docs'
 NODE_VERSION=26
 
 for_root() {
@@ -55,6 +55,7 @@ packages() {
     analysis) echo clang-format-22 clang-tidy-22 shellcheck codespell ;;
     lint) echo mypy golang-go golang-github-robfig-cron-dev "$(packages node)" ;;
     fuzz) echo clang-22 libclang-rt-22-dev llvm-22 ;; # llvm: names the functions in a report
+    old-tools) echo gcc g++ cmake ;;
     install)
         echo dpkg-dev
         [ "$(uname -m)" != x86_64 ] || echo libc6-dev-i386

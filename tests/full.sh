@@ -37,8 +37,8 @@ steps() {
         repeat BATON_ROUNDS=1000 env BATON_SEED=fresh tests/e2e/run.sh "$batond" requests_made_by_chance
     step frozen-jobs e2e build '500 jobs whose baton run is stopped beyond its lease' \
         repeat BATON_FROZEN_ROUNDS=500 tests/e2e/run.sh "$batond" frozen_processes
-    step debian-13 systems - "the README's two commands, as a user with sudo on a fresh Debian 13" tests/deploy/systems/run.sh debian-13
-    step ubuntu-stand-in systems - 'the same on a stand-in for Ubuntu, with gcc 15, CMake 4 and cmocka 2' tests/deploy/systems/run.sh ubuntu-stand-in
+    step debian-13 systems - "the README's two commands, as a user with sudo and micromamba on a fresh Debian 13" tests/deploy/systems/run.sh debian-13
+    step ubuntu-stand-in systems - 'the same on a stand-in for Ubuntu, with another libraft, cmocka 2 and Rust coreutils' tests/deploy/systems/run.sh ubuntu-stand-in
     step image containers - 'the container image' with_layers tests/deploy/containers/run.sh --build
     step docker docker - "the README's commands on a real Docker engine, as on a system that deps.sh cannot serve" tests/deploy/docker/run.sh
     step kubernetes-dns kubernetes image 'the Kubernetes scenarios where DNS caches all responses for 30 s' \
@@ -70,7 +70,7 @@ steps() {
     step sim-coverage unit - 'which branches the simulator reaches' tests/sim/coverage.sh
     step planted unit - 'each planted bug is found: 20 times, or by the fixed seeds of the fleet simulator' repeat BATON_PLANTED_ROUNDS=20 tests/planted/run.sh
     step tidy-all analysis build "clang-tidy, with the static analyzer on the tests too" tests/checks/tidy.sh --all
-    step valgrind bench build "core's unit tests under valgrind" tests/checks/valgrind.sh
+    step valgrind bench - "core's unit tests under valgrind" tests/checks/valgrind.sh
     step model-fresh unit build 'the reference model, from fresh seeds' \
         build/release/tests/contract/contract --fresh --seeds "$((100 + $(scaled 400)))" --steps 20000 # rare events need 100
     step model-rolling unit build 'the reference model with rolling jobs, from fresh seeds' \
@@ -192,5 +192,6 @@ echo "$(git log -1 --format=%h 2>/dev/null) on $(uname -srm) with $jobs CPUs, $(
 rm -f "$results"/*build # the build trees may have changed since
 resume "$@"
 install_packages "$@"
+PATH=$(deploy/toolchain.sh) || exit
 "$runner" "$@"
 summary dependencies "$@"

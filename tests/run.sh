@@ -2,14 +2,15 @@
 # Runs the tests. CONTRIBUTING.md describes the tiers.
 #
 #   tests/run.sh          install packages, build, and test every module and command; needs root only to install
-#   tests/run.sh quick    the fast tests only: needs no root, and installs nothing
+#   tests/run.sh quick    the fast tests only: needs no root, and installs no package
 #   tests/run.sh extra    what .ci/run adds: slow tests, root, upgrades, other languages, the browser, sanitizers, analysis, packages, docs
 #   tests/run.sh slow     what tests/full.sh adds from here: more seeds, older models, fuzzing, other builds, containers, Kubernetes
 #   tests/run.sh STEP...  only these steps, after installing and building what they need
 #   tests/run.sh --list   list the steps
 #
 # With --no-install as the first argument, it does not call tests/deps.sh. Tests that need root are skipped without it.
-# On a system that deploy/deps.sh cannot serve, the tests run in a container (deploy/container.sh), except with quick or --no-install.
+# The compiler and CMake come from deploy/toolchain.sh. On a system that it or deploy/deps.sh cannot serve, the tests run
+# in a container (deploy/container.sh), except with quick or --no-install.
 # The last line is `N passed, N failed[, N skipped]`, and the exit code is 0 if none failed. Logs: build/tests/STEP.log.
 set -u
 cd "$(dirname "$0")/.." || exit 1
@@ -17,7 +18,7 @@ script=$PWD/tests/run.sh
 case ${1:-} in
 quick | --no-install | --list | -h | --help | --background) ;;
 *)
-    if deploy/container.sh --available && ! tests/deps.sh --check unit ordinary; then
+    if deploy/container.sh --available && ! { tests/deps.sh --check unit ordinary && deploy/toolchain.sh --check; }; then
         exec deploy/container.sh tests "$@"
     fi
     ;;
@@ -63,6 +64,8 @@ steps() {
     step lint-self-test lint lint 'each linter rejects a bad file' tests/lint/run.sh --self-test
     step runner - - 'the step runner of this script' tests/checks/runner.sh
     step deps - - 'which systems deploy/deps.sh supports, and what it installs' tests/checks/deps.sh
+    step toolchain - - 'which compiler and CMake deploy/toolchain.sh chooses or installs' tests/checks/toolchain.sh
+    step old-tools old-tools - "Debian's own gcc and cmake build libbaton as a subproject, and are refused for the rest" tests/checks/old-tools.sh
     step other-systems - - 'on other systems, the quickstart and this script use a container, or say what to do' tests/checks/other-systems.sh
     step workflow analysis - 'actionlint on the GitHub workflow' tests/deploy/release/workflow.sh
     step release-scripts languages - "the checks of release.sh, set-address.sh, and the READMEs' install commands" tests/deploy/release/scripts.sh
@@ -128,8 +131,8 @@ DEFAULT='build e2e'
 DEFAULT_BACKGROUND='model sim unit' # the many short unit tests come last, because they can use every CPU
 EXTRA_ALONE='cost releases' # a busy CPU would change the counts of cost
 EXTRA='e2e-extra compat asan-unit asan-e2e asan-sim asan-fleet-sim fleet-sim unit-long'
-EXTRA_BESIDE='format shell spelling includes modules limits runner deps other-systems lint lint-self-test openapi openapi-types licenses alerts
-    clients-fetch chart workflow release-scripts web monitoring packages docs quickstart'
+EXTRA_BESIDE='format shell spelling includes modules limits runner deps toolchain old-tools other-systems lint lint-self-test openapi
+    openapi-types licenses alerts clients-fetch chart workflow release-scripts web monitoring packages docs quickstart'
 EXTRA_BACKGROUND='asan-build tidy' # many small jobs, which also fill the CPU that a simulator's last seed leaves idle
 PARTS='languages cluster'
 SLOW='clients-typescript clients-generator containers kubernetes'
@@ -173,6 +176,7 @@ trap 'exit 1' HUP INT TERM
 # shellcheck disable=SC2086 # lists of words
 {
     ! "$installs" || install_packages $alone $chosen $beside $meanwhile
+    PATH=$(deploy/toolchain.sh) || exit
     run $alone
     start_background 0 $beside
     start_background "$niceness" $meanwhile

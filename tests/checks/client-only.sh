@@ -6,6 +6,7 @@
 set -u
 batond=$(realpath "$1") || exit 1
 cd "$(dirname "$0")/../.." || exit 1
+PATH=$(deploy/toolchain.sh) || exit
 old_curl=$PWD/build/tools/libcurl-oldest
 [ -e "$old_curl/lib/libcurl.so.4" ] || {
     echo 'needs tests/e2e/libcurl.sh oldest'
@@ -71,6 +72,7 @@ builds_with_musl() {
     cp -rs /usr/include/jansson*.h /usr/include/yaml.h /usr/include/xxh*.h /usr/include/microhttpd.h /usr/include/openssl \
         /usr/include/linux /usr/include/asm-generic "$mine/include" &&
         cp -rs "$architecture/asm" "$architecture/openssl" "$mine/include" || return 1
+    export REALGCC=gcc # musl-gcc would call Debian's own
     configure musl libcrypto -DCMAKE_C_COMPILER=musl-gcc -DCMAKE_C_FLAGS="-O0 -idirafter $mine/include" \
         -DCMAKE_EXE_LINKER_FLAGS=-Wl,--allow-shlib-undefined -DCMAKE_SHARED_LINKER_FLAGS=-Wl,--no-undefined &&
         cmake --build "$build" && readelf -l "$build/bin/baton" | grep ld-musl

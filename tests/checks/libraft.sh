@@ -3,6 +3,7 @@
 # the real pool. The step ubuntu-stand-in of tests/full.sh runs the tests with such a build. Ends with a line `N passed, N failed`.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
+PATH=$(deploy/toolchain.sh) || exit
 mine=$(mktemp -d) || exit 1
 proxy=
 trap '[ -z "$proxy" ] || kill "$proxy"; rm -rf "$mine"' EXIT

@@ -67,8 +67,9 @@ resumes() {
 # tests/full.sh itself, in a repository of its own. The steps coverage and planted only record their runs, and planted fails
 # until it is mended. On request it kills the whole run, or hangs. The other steps fail, because their programs are missing.
 make_repository() {
-    mkdir -p repository/tests/planted && cp "$root/tests/full.sh" "$root/tests/steps.sh" repository/tests || return
+    mkdir -p repository/tests/planted repository/deploy && cp "$root/tests/full.sh" "$root/tests/steps.sh" repository/tests || return
     printf '#!/bin/sh\n' >repository/tests/deps.sh
+    printf '#!/bin/sh\nprintenv PATH\n' >repository/deploy/toolchain.sh
     printf '#!/bin/sh\necho coverage >>../runs\n' >repository/tests/coverage.sh
     cat >repository/tests/planted/run.sh <<'END'
 #!/bin/sh
@@ -78,7 +79,7 @@ echo "$BATON_PLANTED_ROUNDS" >../rounds
 [ ! -e ../hang ] || exec flock ../hang sh -c 'touch ../hanging; exec sleep 600'
 test -e ../planted-mended
 END
-    chmod -R +x repository/tests
+    chmod -R +x repository/tests repository/deploy
     echo build >repository/.gitignore
     git -C repository init -q && git -C repository add . &&
         git -C repository -c user.name=test -c user.email=test@example.com -c commit.gpgsign=false commit -qm test

@@ -1,12 +1,14 @@
 #!/bin/sh
 # The unit tests of server/core under valgrind, which sees uses of uninitialized memory that no sanitizer of gcc does.
 #
-#   tests/checks/valgrind.sh [BUILD_DIRECTORY]    default: build/release
-#
+# They are built in a folder of their own, because the release build zeroes every variable, which would hide such uses.
 # Without those that measure memory or costs, or take millions of steps. Ends with a line `N passed, N failed`.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-tests=${1:-build/release}/tests/unit/server/core
+PATH=$(deploy/toolchain.sh) || exit
+cmake --preset release -B build/valgrind -DCMAKE_C_FLAGS=-ftrivial-auto-var-init=uninitialized &&
+    cmake --build build/valgrind -j "$(nproc)" --target tests/unit/server/core/all || exit 1
+tests=build/valgrind/tests/unit/server/core
 passed=0
 failed=0
 logs=$(mktemp -d) || exit 1

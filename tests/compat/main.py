@@ -65,7 +65,7 @@ def parse() -> tuple[argparse.Namespace, list[str]]:
     if unknown := [name for name in names if name.startswith("--")]:
         parser.error(f"unknown option {unknown[0]}")
     if not (tree.REPOSITORY / "build/release/bin/batond").exists():
-        parser.error("no batond is built: cmake --preset release && cmake --build --preset release")
+        parser.error("no batond is built: run tests/run.sh build")
     return options, names
 
 

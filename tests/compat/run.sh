@@ -10,4 +10,5 @@
 # selection.toml says which tests these are, and expected_failures.toml which of them must fail. The last line is
 # `N passed, N failed[, N skipped]`. Needs the built release preset and the repository's whole history.
 set -eu
+PATH=$("$(dirname "$0")/../../deploy/toolchain.sh") # tree.py compiles programs
 exec /usr/bin/python3 -B "$(dirname "$0")/main.py" "$@"

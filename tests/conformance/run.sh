@@ -10,7 +10,7 @@ if [ $# -gt 0 ] && [ -f "$1" ]; then
     shift
 fi
 [ -x "$batond" ] || {
-    echo "run.sh: no batond is built: cmake --preset release && cmake --build --preset release" >&2
+    echo "run.sh: no batond is built: run tests/run.sh build" >&2
     exit 1
 }
 exec /usr/bin/python3 -B "$here/main.py" "$batond" "$@"

@@ -14,7 +14,7 @@ here=$(cd "$(dirname "$0")" && pwd)
     exit 77
 }
 [ -x "$here/../../build/release/bin/batond" ] || {
-    echo "run.sh: nothing is built: cmake --preset release && cmake --build --preset release" >&2
+    echo "run.sh: nothing is built: run tests/run.sh build" >&2
     exit 1
 }
 exec /usr/bin/python3 -B "$here/main.py" "$@"

@@ -11,6 +11,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 repository=$(cd "$here/../.." && pwd)
 
 if [ "${1:-}" != --inside ]; then
+    PATH=$("$repository/deploy/toolchain.sh")
     exec unshare --mount --pid --net --uts --ipc --fork --kill-child -- "$here/sandbox.sh" --inside "$@"
 fi
 shift
@@ -50,10 +51,10 @@ done
 rm -f "$machine/etc/baton/client.env" # only in the overlay: it names the developer's own cluster
 over "$repository" # it may be in one of those folders, or on a disk of its own
 
-# tests/deps.sh installs no Node.js if the caller has one. Node.js is asked for its folder, because PATH may lead to a version
+# The compiler, CMake and Node.js are the caller's. Node.js is asked for its folder, because PATH may lead to a version
 # manager's shim, which needs the caller's home.
 node_folder=$(node -p 'path.dirname(process.execPath)' 2>/dev/null) || node_folder=
-for program in node npm npx; do
+for program in node npm npx cc c++ gcc g++ cmake; do
     if found=$(PATH=${node_folder:+$node_folder:}$PATH && command -v "$program"); then
         link_program "$found"
     fi

@@ -36,7 +36,7 @@ else
     done
 fi
 [ -n "$batond" ] || {
-    echo "run.sh: no batond is built: cmake --preset release && cmake --build --preset release" >&2
+    echo "run.sh: no batond is built: run tests/run.sh build" >&2
     exit 1
 }
 PATH=$here/bin:$PATH # a mock sendmail

@@ -32,6 +32,7 @@ passed=0
 failed=0
 running=
 
+PATH=$(deploy/toolchain.sh) || exit
 cmake --preset fuzz && nice cmake --build --preset fuzz -j "$jobs" || exit 1
 
 # begin TARGET: the folder that libFuzzer writes to comes first. The last one has the samples of the tests of config.

@@ -50,6 +50,8 @@ if [ "${1:-}" = --round ]; then
     exit
 fi
 
+PATH=$(deploy/toolchain.sh) || exit
+
 # build FOLDER [NAME]: with this mistake, or with none.
 build() {
     cmake --preset release -B "$home" -DBATON_PLANT="${2:-}" &&

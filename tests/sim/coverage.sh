@@ -12,6 +12,7 @@ jobs=$(nproc)
 seeds=${1:-1000}
 set -- server/replica/libraft/workarounds.c server/storage/load.c server/storage/replay.c server/storage/record.c server/storage/dual_copy.c
 
+PATH=$(deploy/toolchain.sh) || exit
 cmake --preset release -B "$build" -DCMAKE_C_FLAGS= -DBATON_SIM_COVERED="$(IFS=';' && echo "$*")" >/dev/null
 cmake --build "$build" -j "$jobs" --target sim >/dev/null
 tests/coverage.py "$build" clear

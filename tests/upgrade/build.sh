@@ -18,6 +18,7 @@ mkdir -p "$home"
 exec 9>"$home/lock" # two runs of the tests may want it at once
 flock 9
 if [ ! -x "$program" ]; then
+    PATH=$(deploy/toolchain.sh)
     rm -rf "$home/source" "$home/build"
     mkdir "$home/source"
     git archive --output="$home/source.tar" "$commit" || {
@@ -27,7 +28,7 @@ if [ ! -x "$program" ]; then
     tar -xf "$home/source.tar" -C "$home/source"
     # Not optimised: it is built more often than it has to be fast.
     flags=-O0
-    # Without this option, which CMakeLists.txt explains, a batond of 1.1.0 crashes if GCC 15 or later has compiled it.
+    # Without this option, which CMakeLists.txt explains, a batond of 1.1.0 crashes if GCC has compiled it. Clang has no such option.
     ! cc -fzero-init-padding-bits=unions -E - </dev/null >/dev/null 2>&1 || flags="$flags -fzero-init-padding-bits=unions"
     cmake -G Ninja -S "$home/source" -B "$home/build" -DBATON_TESTS=OFF -DCMAKE_C_FLAGS="$flags" >&2
     cmake --build "$home/build" --target batond baton >&2

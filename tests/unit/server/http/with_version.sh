@@ -4,7 +4,9 @@
 #   tests/unit/server/http/with_version.sh VERSION [BUILD]    BUILD has the test programs; default: build/release
 set -eu
 version=${1:?usage: with_version.sh VERSION [BUILD]}
-build=$(cd "${2:-$(dirname "$0")/../../../../build/release}" && pwd)
+root=$(dirname "$0")/../../../..
+PATH=$("$root/deploy/toolchain.sh")
+build=$(cd "${2:-$root/build/release}" && pwd)
 prefix=$build/libmicrohttpd-$version
 
 [ -e "$prefix/lib/libmicrohttpd.so" ] ||
