@@ -164,7 +164,7 @@ reset_old_builds() {
 # ---- main ----
 
 case $* in
-'') only_check=false ;;
+'') only_check=false && trap 'printf "%s\n" "$PATH"' EXIT ;; # also after a failure, or the caller would be left without a PATH
 --check) only_check=true ;;
 *) echo 'usage: deploy/toolchain.sh [--check]' >&2 && exit 64 ;;
 esac
@@ -190,4 +190,3 @@ for tool in $needed; do
     PATH=$home/$tool/bin:$PATH
 done
 reset_old_builds
-printf '%s\n' "$PATH"

@@ -1,7 +1,8 @@
 #!/bin/sh
-# On a system that deploy/deps.sh cannot serve, the quickstart and the test command hand over to Docker or Podman, or say what to do.
+# On a system that deploy/deps.sh or deploy/toolchain.sh cannot serve, the quickstart and the test command hand over to Docker or Podman,
+# or say what to do. Ends with a line `N passed, N failed`.
 # A mount namespace gives the system its /etc/os-release. Its engines and package tools are mocks, and its other programs are those that
-# macOS has too. tests/deploy/docker uses a real engine. Ends with a line `N passed, N failed`.
+# macOS has too. tests/deploy/docker uses a real engine.
 # shellcheck disable=SC2016 # expanded by other shells
 set -u
 root=$(cd "$(dirname "$0")/../.." && pwd)
@@ -10,6 +11,7 @@ mine=$(mktemp -d) || exit 1
 trap 'rm -rf "$mine"' EXIT
 . "$root/tests/checks.sh"
 checkout="$mine/my checkout"
+unset BATON_TOOLCHAIN
 builder=$("$root/tests/deploy/containers/micromamba.sh" --name)
 cd "$root" && mkdir "$checkout" "$mine/bin" && cp --parents deploy/*.sh tests/*.sh "$checkout" && cd "$checkout" || exit 1
 for tool in awk cat chown cksum cut date dirname getconf grep head id ls mkdir mktemp rm sed sleep sort tail tar tr uname; do
@@ -121,6 +123,19 @@ stays_native() {
     [ -s "$mine/output" ] && ! called '^docker'
 }
 
+# hands_over COMMAND
+hands_over() {
+    system ubuntu 24.04 docker && exits 0 "$1" && called "^docker|exec|.*|$1|$"
+}
+
+asks_for_tools() {
+    system ubuntu 24.04 && exits 1 "$1" && printed 'GCC 16' && printed micromamba && printed 'Docker or Podman'
+}
+
+stops_native_demo() {
+    mkdir -p build/quickstart && stays_native ubuntu 24.04 deploy/quickstart.sh --stop && [ ! -e build/quickstart ]
+}
+
 for command in deploy/quickstart.sh deploy/archive.sh tests/run.sh; do
     check "without an engine, $command explains" explains "$command"
 done
@@ -138,6 +153,14 @@ check 'so does SIGHUP during the quickstart' signal_removes HUP 129 '*exec*deplo
 for argument in quick --no-install --list --help; do
     check "tests/run.sh $argument stays native" stays_native fedora 43 tests/run.sh "$argument"
 done
-ln -s /bin/false "$mine/bin/dpkg-query"
-check 'the quickstart stays native on Ubuntu 24.04' stays_native ubuntu 24.04 deploy/quickstart.sh
+# From here on, all packages are installed.
+printf '#!/bin/sh\nprintf "installed %%s:all\\n" "$@"\n' >"$mine/bin/dpkg-query" && chmod +x "$mine/bin/dpkg-query"
+for command in deploy/quickstart.sh tests/run.sh; do
+    check "on Ubuntu 24.04 without a compiler or micromamba, $command uses a container" hands_over "$command"
+    check 'without an engine either, it says what to install' asks_for_tools "$command"
+done
+check '--stop ends a demo that runs outside a container' stops_native_demo
+ln -s /bin/false "$mine/bin/micromamba"
+ln -s "$(command -v flock)" "$mine/bin"
+check 'with micromamba, the quickstart stays native' stays_native ubuntu 24.04 deploy/quickstart.sh
 checks_end

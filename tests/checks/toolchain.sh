@@ -4,7 +4,8 @@
 # shellcheck disable=SC2016 # expanded by other shells
 set -u
 root=$(cd "$(dirname "$0")/../.." && pwd)
-real_cc=$(PATH=$("$root/deploy/toolchain.sh") && command -v cc) || exit
+PATH=$("$root/deploy/toolchain.sh") || exit
+real_cc=$(command -v cc)
 mine=$(mktemp -d) || exit 1
 trap 'rm -rf "$mine"' EXIT
 . "$root/tests/checks.sh"

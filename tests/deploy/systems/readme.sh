@@ -47,6 +47,25 @@ uses_packaged_raft() {
     as_user 'ldd build/release/bin/batond' | grep libraft
 }
 
+has_no_compiler() {
+    ! as_user 'command -v cc gcc c++ clang cmake'
+}
+
+programs_have_no_rpath() {
+    as_user 'readelf -d build/release/bin/baton build/release/bin/batond build/release/client/lib/libbaton.so' >"$mine/dynamic" &&
+        lacks 'RPATH|RUNPATH|libgcc' "$mine/dynamic"
+}
+
+# program_runs OPTION…: an empty program, built with the installed compiler.
+program_runs() {
+    as_user "PATH=\$(deploy/toolchain.sh) && echo 'int main() {}' | cc $* -x c -o /tmp/program - && /tmp/program"
+}
+
+check_toolchain() {
+    check "the compiler links with -static-pie, like the archive's launcher" program_runs -static-pie
+    check 'and with the sanitizers' program_runs -fsanitize=address,undefined
+}
+
 check_readme() {
     check 'deploy/quickstart.sh succeeds' timed deploy/quickstart.sh
     check "the README's requests get their responses" readme_requests_work
@@ -56,6 +75,8 @@ check_readme() {
     check 'tests/run.sh rebuilds nothing that the quickstart has built' nothing_was_rebuilt
     check 'tests/run.sh leaves no process' poll user_has_no_process
     check 'the builds print no warning' has_no_warnings
+    check 'the system still has no compiler or CMake of its own' has_no_compiler
+    check 'the programs load nothing from the toolchain' programs_have_no_rpath
     check 'all files of the checkout belong to the user' user_owns_checkout
     cat "$mine/times"
 }

@@ -1,8 +1,8 @@
 #!/bin/sh
 # Runs the README's two commands as a new user would: in a clean copy of the checkout, on a fresh system, as an ordinary user with sudo.
-# Needs root and a network. Ends with a line `N passed, N failed`.
+# The system has micromamba, but no compiler. Needs root, micromamba and a network. Ends with a line `N passed, N failed`.
 #
-#   tests/deploy/systems/run.sh SYSTEM            SYSTEM: debian-13 (see habits.sh), or ubuntu-stand-in (see ubuntu.sh; it needs micromamba)
+#   tests/deploy/systems/run.sh SYSTEM            SYSTEM: debian-13 (see habits.sh), or ubuntu-stand-in (see ubuntu.sh)
 #   tests/deploy/systems/run.sh SYSTEM COMMAND    runs a shell command as that user, in the system that a failed run has left
 #
 # The system is the folder build/systems/SYSTEM, which is removed if all checks pass. Processes, mounts and ports belong to
@@ -14,11 +14,11 @@ work=$root/build/systems
 
 if [ "${1:-}" != --inside ]; then
     case ${1:-} in
-    debian-13) ;;
-    ubuntu-stand-in) command -v micromamba >/dev/null || { echo 'the toolchain comes from conda-forge, which needs micromamba' && exit 77; } ;;
+    debian-13 | ubuntu-stand-in) ;;
     *) echo 'usage: tests/deploy/systems/run.sh debian-13|ubuntu-stand-in [COMMAND]' >&2 && exit 64 ;;
     esac
     [ "$(id -u)" -eq 0 ] || { echo 'other systems are tested as root only' && exit 77; }
+    command -v micromamba >/dev/null || { echo 'the compiler comes from conda-forge, which needs micromamba' && exit 77; }
     exec setpriv --pdeathsig KILL unshare --mount --pid --fork --kill-child --mount-proc "$here/run.sh" --inside "$@"
 fi
 name=$2
@@ -47,7 +47,7 @@ if [ $# -gt 2 ]; then
     exit
 fi
 
-check 'a minimal Debian 13 has a user with sudo and a copy of the checkout' make_system
+check 'a minimal Debian 13 has micromamba, a user with sudo and a copy of the checkout' make_system
 [ "$failed" -eq 0 ] || checks_end
 if [ "$name" = debian-13 ]; then
     check 'the user gets a German locale, a private checkout, and an apt that ignores http_proxy' install_habits
@@ -59,6 +59,7 @@ fi
 check_readme
 if [ "$name" = debian-13 ]; then
     check "batond uses Debian's libraft" uses_packaged_raft
+    check_toolchain
 else
     check_ubuntu
 fi

@@ -11,7 +11,7 @@ start_network() {
     [ -n "$(head -c 1 "$mine/ready")" ] || { cat "$mine/network.log" && return 1; }
 }
 
-# /opt has the tools from conda-forge, which are kept between runs.
+# /opt has what ubuntu.sh takes from conda-forge, which is kept between runs.
 mount_system() {
     mount --bind "$system" "$system" && mount -t proc proc "$system/proc" && mount --rbind /sys "$system/sys" &&
         mount --rbind /dev "$system/dev" && mount -t tmpfs tmpfs "$system/dev/shm" && mount -t tmpfs tmpfs "$system/tmp" &&
@@ -51,6 +51,12 @@ add_user() {
         echo 'user ALL=(ALL) NOPASSWD: ALL' >"$system/etc/sudoers.d/user"
 }
 
+# This machine may reach conda-forge through a proxy, whose certificate is then in that folder. It takes effect when deploy/deps.sh
+# installs the package ca-certificates.
+add_micromamba() {
+    install "$(command -v micromamba)" "$system/usr/local/bin" && cp -RL --parents /usr/local/share/ca-certificates "$system"
+}
+
 # With uncommitted changes, and without anything that git ignores.
 copy_checkout() {
     mkdir -p "$system$checkout" && git -C "$root" ls-files -z --cached --others --exclude-standard |
@@ -59,5 +65,5 @@ copy_checkout() {
 }
 
 make_system() {
-    unpack_debian && mount_system && add_user && copy_checkout && as_root apt-get -q distclean
+    unpack_debian && mount_system && add_user && add_micromamba && copy_checkout && as_root apt-get -q distclean
 }

@@ -1,24 +1,18 @@
 # Turns the Debian 13 of system.sh into a stand-in for Ubuntu, since tests pull no image. It combines what is hard about two releases:
-# the libraft of 24.04, and the toolchain and Rust coreutils of 26.04. Sourced by run.sh.
+# the libraft of 24.04, and the cmocka, string functions and Rust coreutils of 26.04. Sourced by run.sh.
 # shellcheck shell=sh disable=SC2154,SC2016
 
-# from_conda NAME PACKAGE…: installs them in /opt/NAME. Each tool has its own folder, so that the build doesn't find the libraries of another.
-from_conda() {
-    prefix=$work/tools/$1 target=/opt/$1
-    shift
-    [ "$(cat "$prefix/installed" 2>/dev/null)" != "$*" ] || return 0
-    rm -rf "$prefix"
-    micromamba create --yes --quiet --prefix "$prefix" --relocate-prefix "$target" --override-channels --channel conda-forge "$@" &&
-        echo "$*" >"$prefix/installed"
+install_cmocka() {
+    prefix=$work/tools/cmocka
+    [ -e "$prefix/lib/pkgconfig/cmocka.pc" ] ||
+        micromamba create --yes --quiet --prefix "$prefix" --relocate-prefix /opt/cmocka --override-channels --channel conda-forge cmocka=2.0 ||
+        return 1
+    mkdir -p "$system/usr/local/lib/pkgconfig" && ln -s /opt/cmocka/lib/pkgconfig/cmocka.pc "$system/usr/local/lib/pkgconfig"
 }
 
-install_toolchain() {
-    from_conda gcc gcc_impl_linux-64=15 gxx_impl_linux-64=15 && from_conda cmake cmake=4.2 && from_conda cmocka cmocka=2.0 &&
-        cp -r "$here/compiler.sh" "$here/glibc-2.43" "$system/usr/local/lib" && mkdir -p "$system/usr/local/lib/pkgconfig" &&
-        as_root sh -ec '
-            for name in cc gcc c++ g++; do ln -s /usr/local/lib/compiler.sh "/usr/local/bin/$name"; done
-            ln -s /opt/cmake/bin/cmake /opt/cmake/bin/ctest /usr/local/bin
-            ln -s /opt/cmocka/lib/pkgconfig/cmocka.pc /usr/local/lib/pkgconfig'
+# The compiler looks into this folder before /usr/include.
+install_headers() {
+    cp "$here"/glibc-2.43/*.h "$system/usr/local/include"
 }
 
 # Installs Debian's libraft with the version numbers of 0.22.0, and hides the real one from apt.
@@ -59,16 +53,16 @@ END
 }
 
 make_ubuntu() {
-    as_root apt-get -q update && apt_install libcurl4-openssl-dev && install_wrong_raft && install_rust_coreutils && install_toolchain &&
-        write_os_release && as_root apt-get -q distclean
+    as_root apt-get -q update && apt_install libcurl4-openssl-dev && install_wrong_raft && install_rust_coreutils && install_cmocka &&
+        install_headers && write_os_release && as_root apt-get -q distclean
 }
 
 # ---- checks ----
 
-uses_new_toolchain() (
-    cd "$system$checkout/build" && grep 'C compiler identification is GNU 15\.' quickstart-build.log &&
-        grep '^CMAKE_CACHE_MAJOR_VERSION:INTERNAL=4' release/CMakeCache.txt && grep '^CMOCKA_VERSION:INTERNAL=2\.' release/CMakeCache.txt
-)
+uses_new_libraries() {
+    grep '^CMOCKA_VERSION:INTERNAL=2\.' "$system$checkout/build/release/CMakeCache.txt" &&
+        as_user 'ninja -C build/release -t deps' | grep -m 1 /usr/local/include/string.h
+}
 
 links_raft_statically() {
     as_user 'nm build/release/bin/batond' | grep -i ' t raft_step$' && ! uses_packaged_raft
@@ -84,7 +78,7 @@ packages_are_kept() {
 }
 
 check_ubuntu() {
-    check 'the build has used gcc 15, CMake 4 and cmocka 2' uses_new_toolchain
+    check 'the build has used cmocka 2 and the string functions of glibc 2.43' uses_new_libraries
     check 'batond has the downloaded libraft linked in' links_raft_statically
     check "OpenSSL's libcurl and the wrong libraft are still installed, and apt has no backports" packages_are_kept
 }
