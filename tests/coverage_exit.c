@@ -2,10 +2,10 @@
 #include <unistd.h>
 
 void __gcov_dump(void);
-_Noreturn void __real__exit(int code);
-_Noreturn void __wrap__exit(int code);
+[[noreturn]] void __real__exit(int code);
+[[noreturn]] void __wrap__exit(int code);
 
-_Noreturn void __wrap__exit(int code)
+[[noreturn]] void __wrap__exit(int code)
 {
     __gcov_dump();
     __real__exit(code);

@@ -13,7 +13,7 @@ static void *next_syscall(void)
 {
     static void *_Atomic cached;
     void *next = atomic_load_explicit(&cached, memory_order_relaxed);
-    if (next == NULL) {
+    if (next == nullptr) {
         next = dlsym(RTLD_NEXT, "syscall");
         atomic_store_explicit(&cached, next, memory_order_relaxed);
     }

@@ -29,8 +29,8 @@
 static void describe_job(const void *agent, const char *schedule, struct log_line *line)
 {
     const struct job_state *job_state = agent_find_job_state(agent, schedule);
-    const struct config_job *job = job_state != NULL ? job_state->job : NULL;
-    if (job != NULL && job->is_crontab_line) {
+    const struct config_job *job = job_state != nullptr ? job_state->job : nullptr;
+    if (job != nullptr && job->is_crontab_line) {
         char source[CONFIG_WHY_BYTES];
         (void)snprintf(source, sizeof source, "%s:%d", job->file->absolute, job->line);
         log_line_add(line, "source", source);
@@ -43,12 +43,12 @@ static int signals_open(void)
     static const int numbers[] = {SIGTERM, SIGQUIT, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGCHLD};
     sigset_t set;
     (void)sigemptyset(&set);
-    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
+    for (size_t i = 0; i < _Countof(numbers); i++) {
         (void)sigaddset(&set, numbers[i]);
         (void)signal(numbers[i], SIG_DFL); /* if SIGCHLD stayed ignored, the children's exit codes would be lost */
     }
     (void)signal(SIGPIPE, SIG_IGN);
-    (void)sigprocmask(SIG_SETMASK, &set, NULL);
+    (void)sigprocmask(SIG_SETMASK, &set, nullptr);
     return signalfd(-1, &set, SFD_CLOEXEC | SFD_NONBLOCK);
 }
 
@@ -75,7 +75,7 @@ static bool print_errors(const struct config *config)
         command_complain("%s", config->errors[i].message);
     }
     for (int i = 0; i < config->job_count; i++) {
-        if (config->jobs[i].error != NULL) {
+        if (config->jobs[i].error != nullptr) {
             command_complain("%s", config->jobs[i].error);
             has_errors = true;
         }
@@ -93,7 +93,7 @@ struct check_flags {
 
 static int check(const struct agent *agent, const struct config *config, bool is_strict)
 {
-    if (config->awaited != NULL) {
+    if (config->awaited != nullptr) {
         command_complain("%s", config->awaited);
         return EXIT_CONFIG;
     }
@@ -130,7 +130,7 @@ static struct sync *sync_start(const struct config *config)
         (void)json_object_set_new(ids, config->jobs[i].schedule, json_true());
     }
     const struct state_owner owner = {config->name, access(config->path, F_OK) == 0 ? config->path : "", ids};
-    struct sync *sync = sync_open(has_state ? path : NULL, &owner);
+    struct sync *sync = sync_open(has_state ? path : nullptr, &owner);
     json_decref(ids);
     return sync;
 }
@@ -138,9 +138,9 @@ static struct sync *sync_start(const struct config *config)
 static void recall_given_up(struct agent *agent)
 {
     char path[PATH_MAX];
-    if (!given_up_open(&agent->given_up, state_directory_find(path) ? path : NULL, agent->config->name)) {
+    if (!given_up_open(&agent->given_up, state_directory_find(path) ? path : nullptr, agent->config->name)) {
         log_event(&agent->log, LOG_WARNING, "state file not read: firings that this host has given up may start",
-                  "file", agent->given_up.path, NULL);
+                  "file", agent->given_up.path, nullptr);
     }
 }
 
@@ -160,20 +160,20 @@ static int begin(struct agent *agent, struct config *config)
     agent->link = link_open();
     agent->tasks = tasks_open();
     agent->obstacles = obstacles_open();
-    config = agent->sync != NULL ? legacy_ids_restore(agent, config) : config;
-    if (agent->signals < 0 || agent->clock < 0 || agent->channels < 0 || agent->checks < 0 || agent->sync == NULL ||
-        agent->link == NULL || agent->tasks == NULL || agent->obstacles == NULL || !agent_take_config(agent, config)) {
+    config = agent->sync != nullptr ? legacy_ids_restore(agent, config) : config;
+    if (agent->signals < 0 || agent->clock < 0 || agent->channels < 0 || agent->checks < 0 || agent->sync == nullptr ||
+        agent->link == nullptr || agent->tasks == nullptr || agent->obstacles == nullptr || !agent_take_config(agent, config)) {
         command_complain("the agent can't start: %s", strerror(errno));
         config_close(config);
         return EXIT_OUTPUT;
     }
     recall_given_up(agent);
-    if (!agent_open_web(agent, NULL, why, sizeof why)) {
+    if (!agent_open_web(agent, nullptr, why, sizeof why)) {
         if (config->is_listen_given) {
             command_complain("%s", why);
             return EXIT_OUTPUT;
         }
-        log_event(&agent->log, LOG_WARNING, "monitoring endpoint not started", "reason", why, NULL);
+        log_event(&agent->log, LOG_WARNING, "monitoring endpoint not started", "reason", why, nullptr);
     }
     return EXIT_DONE;
 }
@@ -195,11 +195,11 @@ static void end(struct agent *agent)
     web_close(agent->web);
     sync_close(agent->sync);
     link_close(agent->link);
-    if (agent->tasks != NULL) {
+    if (agent->tasks != nullptr) {
         end_tasks(agent);
     }
     obstacles_close(agent->obstacles);
-    agent->obstacles = NULL;
+    agent->obstacles = nullptr;
     stop_detach(agent);
     tasks_close(agent->tasks);
     given_up_close(&agent->given_up);
@@ -218,17 +218,17 @@ static int serve(struct agent *agent, struct config *loaded)
     if (code == EXIT_DONE) {
         const struct config *config = agent->config;
         log_event(&agent->log, LOG_INFO, "started", "version", BATON_VERSION, "holder", config->holder, "jobs",
-                  LOG_NUMBER(config->job_count), "listen", agent->web != NULL ? config->listen : NULL, "name",
+                  LOG_NUMBER(config->job_count), "listen", agent->web != nullptr ? config->listen : nullptr, "name",
                   config->name, "client_file",
-                  config->client_file.state == CLIENT_FILE_USED ? config->client_file.path : NULL, NULL);
+                  config->client_file.state == CLIENT_FILE_USED ? config->client_file.path : nullptr, nullptr);
         survivors_find(agent);
         agent->adopted.is_active =
             agent->options.format == CONFIG_SYSTEM_CRONTAB && receipts_are_expected(agent->options.paths);
         agent_loop(agent);
         if (!agent->detaches && !mail_await_senders()) {
-            log_event(&agent->log, LOG_WARNING, "sendmail has not exited, and is left running", NULL);
+            log_event(&agent->log, LOG_WARNING, "sendmail has not exited, and is left running", nullptr);
         }
-        log_event(&agent->log, LOG_INFO, "stopped", NULL);
+        log_event(&agent->log, LOG_INFO, "stopped", nullptr);
     }
     end(agent);
     return code;
@@ -237,11 +237,11 @@ static int serve(struct agent *agent, struct config *loaded)
 /* Removes and returns the last entry of a NULL-terminated list. Returns NULL if the list is empty. */
 static const char *pop_last(const char **list)
 {
-    while (list[0] != NULL && list[1] != NULL) {
+    while (list[0] != nullptr && list[1] != nullptr) {
         list++;
     }
     const char *last = *list;
-    *list = NULL;
+    *list = nullptr;
     return last;
 }
 
@@ -251,16 +251,16 @@ static int choose_file(struct agent *agent, const char *yaml, bool is_system)
 {
     const char *crontab = agent->options.paths[0];
     const char *inherited = getenv("BATON_CONFIG");
-    if (crontab != NULL && yaml != NULL && (inherited == NULL || strcmp(inherited, yaml) != 0)) {
+    if (crontab != nullptr && yaml != nullptr && (inherited == nullptr || strcmp(inherited, yaml) != 0)) {
         command_complain("give --config or --crontab, not both: a crontab takes every key in a # baton: comment");
-    } else if (crontab == NULL && (is_system || agent->options.has_seconds)) {
+    } else if (crontab == nullptr && (is_system || agent->options.has_seconds)) {
         command_complain("%s needs --crontab FILE", is_system ? "--system" : "--seconds");
-    } else if (crontab == NULL && yaml == NULL) {
+    } else if (crontab == nullptr && yaml == nullptr) {
         command_complain("no jobs given: baton agent --config FILE, or --crontab FILE (see baton agent --help)");
     } else {
         agent->options.is_tolerant = true;
-        agent->options.paths[0] = crontab != NULL ? crontab : yaml;
-        agent->options.format = crontab == NULL ? CONFIG_YAML : is_system ? CONFIG_SYSTEM_CRONTAB : CONFIG_CRONTAB;
+        agent->options.paths[0] = crontab != nullptr ? crontab : yaml;
+        agent->options.format = crontab == nullptr ? CONFIG_YAML : is_system ? CONFIG_SYSTEM_CRONTAB : CONFIG_CRONTAB;
         return OPTIONS_GO_ON;
     }
     return EXIT_USAGE;
@@ -268,26 +268,26 @@ static int choose_file(struct agent *agent, const char *yaml, bool is_system)
 
 static int parse(int argc, char **argv, struct agent *agent, struct check_flags *checks)
 {
-    const char *stopped = NULL;
-    const char *awaited = NULL;
+    const char *stopped = nullptr;
+    const char *awaited = nullptr;
     bool is_system = false;
     const struct option_entry entries[] = {
         {"config", 'c', "FILE", "YAML file with this host's jobs", .text = agent->options.ignored_paths,
          .repeats_max = CONFIG_PATHS_MAX, .variable = "BATON_CONFIG"},
         {"crontab", 0, "FILE", "read the jobs from a crontab or a directory of\nthem instead; may be repeated",
          .text = agent->options.paths, .repeats_max = CONFIG_PATHS_MAX},
-        {"system", 0, NULL, "the crontab has a user column, as /etc/crontab does", .flag = &is_system},
-        {"inherit", 0, NULL, "give a crontab's jobs the agent's environment and directory",
+        {"system", 0, nullptr, "the crontab has a user column, as /etc/crontab does", .flag = &is_system},
+        {"inherit", 0, nullptr, "give a crontab's jobs the agent's environment and directory",
          .flag = &agent->options.inherits},
-        {"seconds", 0, NULL, "read lines as supercronic does: up to seven time\nfields, and % is an ordinary character",
+        {"seconds", 0, nullptr, "read lines as supercronic does: up to seven time\nfields, and % is an ordinary character",
          .flag = &agent->options.has_seconds},
         {"set", 0, "KEY=VALUE", "set a default that the file doesn't set; may be repeated",
          .pairs = &agent->options.settings},
-        {"check", 0, NULL, "only validate FILE, warn of likely mistakes, and print the\nnext firings",
+        {"check", 0, nullptr, "only validate FILE, warn of likely mistakes, and print the\nnext firings",
          .flag = &checks->is_wanted},
-        {"portable", 0, NULL, "with --check: skip what depends on this machine, such as\nusers, programs and paths",
+        {"portable", 0, nullptr, "with --check: skip what depends on this machine, such as\nusers, programs and paths",
          .flag = &agent->options.is_portable},
-        {"strict", 0, NULL, "with --check: fail on warnings too", .flag = &checks->is_strict},
+        {"strict", 0, nullptr, "with --check: fail on warnings too", .flag = &checks->is_strict},
         {"stop", 0, "DIR", "only send SIGTERM to the agent whose STATE_DIRECTORY\nis DIR, and wait for its exit",
          .text = &stopped},
         {"wait-idle", 0, "DIR", "only wait until that agent's running jobs have ended", .text = &awaited},
@@ -319,12 +319,12 @@ static int parse(int argc, char **argv, struct agent *agent, struct check_flags 
         command_complain("%s needs --check", checks->is_strict ? "--strict" : "--portable");
         return EXIT_USAGE;
     }
-    if (code == OPTIONS_GO_ON && (stopped != NULL) + (awaited != NULL) + checks->is_wanted > 1) {
+    if (code == OPTIONS_GO_ON && (stopped != nullptr) + (awaited != nullptr) + checks->is_wanted > 1) {
         command_complain("give only one of --check, --stop and --wait-idle");
         return EXIT_USAGE;
     }
-    if (code == OPTIONS_GO_ON && (stopped != NULL || awaited != NULL)) {
-        return pre_stop(stopped != NULL ? stopped : awaited, stopped != NULL);
+    if (code == OPTIONS_GO_ON && (stopped != nullptr || awaited != nullptr)) {
+        return pre_stop(stopped != nullptr ? stopped : awaited, stopped != nullptr);
     }
     return code == OPTIONS_GO_ON ? choose_file(agent, pop_last(agent->options.ignored_paths), is_system) : code;
 }
@@ -346,8 +346,8 @@ int command_agent(int argc, char **argv)
     watch_open(&agent);
     struct config *config = config_load_first(&agent.options, agent.now.wall_ms / 1000, why, &verdict);
     agent.log.is_json = verdict.logs_json;
-    command_log_to(agent.log.is_json && !checks.is_wanted ? log_complaint : NULL, &agent.log);
-    if (config == NULL) {
+    command_log_to(agent.log.is_json && !checks.is_wanted ? log_complaint : nullptr, &agent.log);
+    if (config == nullptr) {
         command_complain("%s", why);
         if (!checks.is_wanted) {
             agent_declare_failed_start(&agent, verdict.rejection);
@@ -359,7 +359,7 @@ int command_agent(int argc, char **argv)
     } else {
         code = serve(&agent, config);
     }
-    command_log_to(NULL, NULL);
+    command_log_to(nullptr, nullptr);
     log_flush();
     watch_close(&agent.watch);
     json_decref(agent.options.legacy_ids);

@@ -95,7 +95,7 @@ struct agent {
 /* Returns the configuration that owns `job_state->job`: an older one for the old id of an edited crontab line. */
 static inline struct config *agent_config_of(const struct agent *agent, const struct job_state *job_state)
 {
-    return job_state->former != NULL ? job_state->former : agent->config;
+    return job_state->former != nullptr ? job_state->former : agent->config;
 }
 
 /* Returns the state of the job with this schedule id, or NULL. */
@@ -104,7 +104,7 @@ static inline struct job_state *agent_find_job_state(const struct agent *agent, 
     struct job_state key;
     key.schedule = (char *)schedule;
     struct job_state *const *found = tfind(&key, &agent->job_index, job_state_compare);
-    return found != NULL ? *found : NULL;
+    return found != nullptr ? *found : nullptr;
 }
 
 /* firing_log.c: logs what happens to firings, and records their refusals. */

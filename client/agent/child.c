@@ -27,14 +27,14 @@ bool child_start(struct agent *agent, struct pending *pending, json_t *turn)
 {
     struct child *child = &pending->child;
     *child =
-        (struct child){.launched_ms = agent->now.boot_ms, .is_confirming = turn == NULL, .is_resumed = turn != NULL};
+        (struct child){.launched_ms = agent->now.boot_ms, .is_confirming = turn == nullptr, .is_resumed = turn != nullptr};
     if (!launch_start(agent, pending, turn)) {
         struct outcome failure;
         outcome_of_failed_start(errno, &failure);
         firing_record_refusal(agent, pending, &failure);
         return false;
     }
-    if (turn == NULL) {
+    if (turn == nullptr) {
         (void)result_number(pending->request.item.reply.response, "token", &child->attempt.token);
     }
     child->next = agent->children;
@@ -61,7 +61,7 @@ static void handle_start(struct agent *agent, struct pending *pending, const str
     pending->child.attempt = *start;
     pending->child.has_stored_turn = pending->child.is_resumed;
     log_event(&agent->log, LOG_DEBUG, "job started", "schedule", pending->job_state->schedule, "occurrence",
-              pending->firing.name, "token", LOG_NUMBER(start->token), "attempt", LOG_NUMBER(start->attempt), NULL);
+              pending->firing.name, "token", LOG_NUMBER(start->token), "attempt", LOG_NUMBER(start->attempt), nullptr);
     pending->job_state->lacks_service = false;
     job_state_started(pending);
     if (++agent->unrivalled_runs > UNRIVALLED_RUNS) {
@@ -73,7 +73,7 @@ static void handle_phase(struct agent *agent, struct pending *pending, const cha
 {
     pending->child.has_stored_turn = pending->child.has_stored_turn || strcmp(phase, "verifying") != 0;
     log_event(&agent->log, LOG_INFO, "job phase", "schedule", pending->job_state->schedule, "occurrence",
-              pending->firing.name, "phase", phase, NULL);
+              pending->firing.name, "phase", phase, nullptr);
 }
 
 /* Logs and counts an attempt that has ended. After a failure, starts the job's `on_failure` command, except when the
@@ -88,7 +88,7 @@ static void end_attempt(struct agent *agent, struct pending *pending, const stru
     firing_log_run(agent, pending, outcome);
     job_state_attempt_ended(pending, outcome, &agent->now);
     bool is_repeat = outcome->run == RUN_ABANDONED && pending->could_not_start;
-    if (outcome->run != RUN_SUCCEEDED && !is_repeat && pending->job->spec.on_failure != NULL) {
+    if (outcome->run != RUN_SUCCEEDED && !is_repeat && pending->job->spec.on_failure != nullptr) {
         hook_start(agent, pending, outcome, output);
     }
 }
@@ -144,7 +144,7 @@ static void close_channel(struct agent *agent, struct child *child)
 {
     if (child->channel >= 0) {
         /* close() alone would leave the socket in the epoll set while a forked process still has a copy. */
-        (void)epoll_ctl(agent->channels, EPOLL_CTL_DEL, child->channel, NULL);
+        (void)epoll_ctl(agent->channels, EPOLL_CTL_DEL, child->channel, nullptr);
         (void)close(child->channel);
         child->channel = -1;
     }
@@ -164,7 +164,7 @@ static void read_channel(struct agent *agent, struct pending *pending)
             close_channel(agent, &pending->child);
             return;
         }
-        json_t *event = json_loadb(bytes, (size_t)len, 0, NULL);
+        json_t *event = json_loadb(bytes, (size_t)len, 0, nullptr);
         handle_event(agent, pending, event, &output);
         json_decref(event);
         if (output >= 0) {
@@ -176,7 +176,7 @@ static void read_channel(struct agent *agent, struct pending *pending)
 void children_read(struct agent *agent)
 {
     struct epoll_event events[64];
-    int count = epoll_wait(agent->channels, events, sizeof events / sizeof events[0], 0);
+    int count = epoll_wait(agent->channels, events, _Countof(events), 0);
     for (int i = 0; i < count; i++) {
         read_channel(agent, events[i].data.ptr);
     }

@@ -38,7 +38,7 @@ static void pass(struct agent *agent, struct pending *pending, const struct decl
 static void defer_checks(struct agent *agent, struct pending *pending, const struct preparation *preparation)
 {
     struct decline verdict = {0};
-    if (preparation->job->spec.stage != NULL) {
+    if (preparation->job->spec.stage != nullptr) {
         verdict = (struct decline){.is_error = true, .is_of_stage = true};
         (void)snprintf(verdict.message, sizeof verdict.message, "stage can't start: %.140s", preparation->file.message);
         result_make_utf8(verdict.message);
@@ -74,10 +74,10 @@ static void start_checks(struct agent *agent, struct pending *pending, struct pr
                                                              .is_directory_optional = job->is_directory_optional,
                                                              .left_ms = left_ms},
                                      &decline);
-        preparation->user = NULL;
+        preparation->user = nullptr;
     }
     words_close(&environment);
-    if (pending->check == NULL) {
+    if (pending->check == nullptr) {
         condition_decline(agent, pending, &decline);
         return;
     }
@@ -89,7 +89,7 @@ static void start_checks(struct agent *agent, struct pending *pending, struct pr
 static void poll_preparation(struct agent *agent, struct pending *pending)
 {
     struct preparation *preparation = task_result(pending->preparation);
-    if (preparation != NULL) {
+    if (preparation != nullptr) {
         start_checks(agent, pending, preparation);
         task_close(&pending->preparation);
     }
@@ -99,7 +99,7 @@ void condition_start(struct agent *agent, struct pending *pending)
 {
     const struct job_state *job_state = pending->job_state;
     pending->preparation = preparation_start(agent->tasks, agent_config_of(agent, job_state), job_state->job);
-    if (pending->preparation == NULL) {
+    if (pending->preparation == nullptr) {
         condition_decline(
             agent, pending,
             &(struct decline){.reason = DECLINE_CONDITION,
@@ -111,7 +111,7 @@ void condition_start(struct agent *agent, struct pending *pending)
 
 void condition_stop(struct agent *agent, struct pending *pending)
 {
-    if (pending->check != NULL) {
+    if (pending->check != nullptr) {
         check_stop(pending->check);
     } else {
         task_close(&pending->preparation);
@@ -134,13 +134,13 @@ void condition_poll(struct agent *agent, struct pending *pending)
 {
     struct decline decline;
     poll_preparation(agent, pending);
-    if (pending->check == NULL || !check_poll(pending->check, &decline)) {
+    if (pending->check == nullptr || !check_poll(pending->check, &decline)) {
         return;
     }
-    (void)epoll_ctl(agent->checks, EPOLL_CTL_DEL, check_fd(pending->check), NULL);
+    (void)epoll_ctl(agent->checks, EPOLL_CTL_DEL, check_fd(pending->check), nullptr);
     check_log_output(pending->check, &pending->check_log, log_output, &(struct output_context){agent, pending});
     check_close(pending->check);
-    pending->check = NULL;
+    pending->check = nullptr;
     if (decline.reason != DECLINE_NONE) {
         condition_decline(agent, pending, &decline);
     } else {

@@ -21,7 +21,7 @@ enum { DEFINITION_DIGITS = 4, FAILED_START_MS = 2000 };
  * their job's declaration. They would otherwise wait for a response that never comes. */
 static void give_up(struct agent *agent, const char *why)
 {
-    log_event(&agent->log, LOG_WARNING, "timetables not declared", "reason", why, NULL);
+    log_event(&agent->log, LOG_WARNING, "timetables not declared", "reason", why, nullptr);
     visits_touch_all(&agent->visits);
     for (int i = 0; i < agent->job_state_count; i++) {
         for (struct job_state_miss miss; job_state_declared(agent->job_states[i], 0, &miss);) {
@@ -62,7 +62,7 @@ static bool entry_add_legacy_id(json_t *entry, const struct config_job *job)
 {
     return json_object_set_new(entry, "legacy",
                                json_pack("{s:s, s:s+, s:b}", "id", job->legacy_id, "prefix",
-                                         job->prefix != NULL ? job->prefix : "", "cron.", "is_used",
+                                         job->prefix != nullptr ? job->prefix : "", "cron.", "is_used",
                                          strcmp(job->legacy_id, job->spec.id) == 0)) == 0;
 }
 
@@ -71,7 +71,7 @@ static bool entry_add_legacy_id(json_t *entry, const struct config_job *job)
 static json_t *body_render(const struct config_job *job, const char *holder)
 {
     const struct baton_timetable timetable = request_timetable(job);
-    const char *description = job->spec.description != NULL ? job->spec.description : "";
+    const char *description = job->spec.description != nullptr ? job->spec.description : "";
     size_t len = strlen(description);
     while (len > 0 && description[len - 1] == '\n') { /* a YAML block scalar ends with a newline */
         len--;
@@ -83,7 +83,7 @@ static json_t *body_render(const struct config_job *job, const char *holder)
                   source_render(job), "constraints", acquire_body_constraints(&job->spec.constraints));
     if (json_object_update_new(body, settings) != 0 || !body_add_request_limits(body, job)) {
         json_decref(body);
-        return NULL;
+        return nullptr;
     }
     return body;
 }
@@ -94,9 +94,9 @@ static json_t *declaration_render(const struct agent *agent, const struct job_st
     const struct config_job *job = job_state->job;
     json_t *entry = json_pack("{s:o, s:I, s:I}", "body", body_render(job, agent->config->holder), "since_s",
                               (json_int_t)job_state->since_s, "late_firing_s", (json_int_t)job_state->late_firing_s);
-    if (job->legacy_id != NULL && job_state->former == NULL && !entry_add_legacy_id(entry, job)) {
+    if (job->legacy_id != nullptr && job_state->former == nullptr && !entry_add_legacy_id(entry, job)) {
         json_decref(entry);
-        return NULL;
+        return nullptr;
     }
     (void)json_object_set_new(entry, "file", json_string(job->file->absolute)); /* omitted if not UTF-8 */
     return entry;
@@ -110,10 +110,10 @@ static json_t *timetables_render(const struct agent *agent)
     for (int pass = 0; pass < 2; pass++) {
         for (int i = 0; i < agent->job_state_count; i++) {
             const struct job_state *job_state = agent->job_states[i];
-            if (job_state->job != NULL && (job_state->job->problem != NULL) == (pass == 0) &&
+            if (job_state->job != nullptr && (job_state->job->problem != nullptr) == (pass == 0) &&
                 json_object_set_new(timetables, job_state->schedule, declaration_render(agent, job_state)) != 0) {
                 json_decref(timetables);
-                return NULL;
+                return nullptr;
             }
         }
     }
@@ -129,7 +129,7 @@ static int compare_ids(const void *a, const void *b)
 static const struct config_job *job_of(const struct agent *agent, const char *schedule)
 {
     const struct job_state *job_state = agent_find_job_state(agent, schedule);
-    return job_state != NULL ? job_state->job : NULL;
+    return job_state != nullptr ? job_state->job : nullptr;
 }
 
 /* Returns the heartbeat's `definitions`: the jobs' hashes as one hexadecimal string, in ascending order of their ids.
@@ -138,14 +138,14 @@ static json_t *definitions_render(const struct agent *agent, const json_t *ids)
 {
     size_t count = json_array_size(ids);
     for (size_t i = 0; i < count; i++) {
-        if (job_of(agent, json_string_value(json_array_get(ids, i))) == NULL) {
-            return NULL;
+        if (job_of(agent, json_string_value(json_array_get(ids, i))) == nullptr) {
+            return nullptr;
         }
     }
-    const char **sorted = count > 0 ? calloc(count, sizeof *sorted) : NULL;
-    char *digits = sorted != NULL ? malloc(count * DEFINITION_DIGITS + 1) : NULL;
-    json_t *definitions = NULL;
-    if (digits != NULL) {
+    const char **sorted = count > 0 ? calloc(count, sizeof *sorted) : nullptr;
+    char *digits = sorted != nullptr ? malloc(count * DEFINITION_DIGITS + 1) : nullptr;
+    json_t *definitions = nullptr;
+    if (digits != nullptr) {
         for (size_t i = 0; i < count; i++) {
             sorted[i] = json_string_value(json_array_get(ids, i));
         }
@@ -175,7 +175,7 @@ static json_t *file_rejection_render(const struct agent *agent, const char *reje
 {
     json_t *fields = rejection_render("file", rejection);
     const char *prefix = file_errors_unlisted_prefix(agent->config);
-    if (prefix != NULL) {
+    if (prefix != nullptr) {
         (void)json_object_set_new(fields, "rejected_prefix", json_string(prefix));
     }
     return fields;
@@ -206,7 +206,7 @@ static json_t *heartbeat_render(struct agent *agent, json_t *timetables)
     const struct config *config = agent->config;
     json_t *ids = json_array();
     size_t bytes = 0;
-    for (void *at = json_object_iter(timetables); at != NULL; at = json_object_iter_next(timetables, at)) {
+    for (void *at = json_object_iter(timetables); at != nullptr; at = json_object_iter_next(timetables, at)) {
         const char *schedule = json_object_iter_key(at);
         bytes += strlen(schedule) + 1;
         bool fits = bytes <= HEARTBEAT_ID_BYTES_MAX && json_array_size(ids) < HEARTBEAT_JOBS_MAX;
@@ -214,7 +214,7 @@ static json_t *heartbeat_render(struct agent *agent, json_t *timetables)
             (void)json_array_append_new(ids, json_string(schedule));
         }
         struct job_state *job_state = agent_find_job_state(agent, schedule);
-        if (job_state != NULL) {
+        if (job_state != nullptr) {
             job_state->is_unlisted = !fits;
         }
     }
@@ -222,7 +222,7 @@ static json_t *heartbeat_render(struct agent *agent, json_t *timetables)
     if (json_array_size(ids) < json_object_size(timetables)) {
         log_event(&agent->log, LOG_WARNING, "too many jobs for a heartbeat", "listed",
                   LOG_NUMBER((int64_t)json_array_size(ids)), "reason",
-                  "all jobs run, but baton hosts and the state no_host leave out the others: split the file", NULL);
+                  "all jobs run, but baton hosts and the state no_host leave out the others: split the file", nullptr);
         (void)snprintf(limit, sizeof limit,
                        "Only %zu of its %zu jobs fit into a heartbeat. Split them between several agents.",
                        json_array_size(ids), json_object_size(timetables));
@@ -245,7 +245,7 @@ void agent_declare(struct agent *agent)
 {
     struct baton_result result;
     struct baton *client = agent_open_client(agent->config, &result);
-    if (client == NULL) {
+    if (client == nullptr) {
         give_up(agent, result.text);
         return;
     }
@@ -272,14 +272,14 @@ void agent_declare_failed_start(const struct agent *agent, const char *rejection
     char why[CONFIG_WHY_BYTES];
     options.only_identity = true;
     struct config *config = config_load_first(&options, agent->now.wall_ms / 1000, why, &verdict);
-    bool knows_service = config != NULL && config_client_options(config).endpoints != NULL;
-    struct baton *client = knows_service ? agent_open_client(config, &result) : NULL;
-    if (client != NULL) {
+    bool knows_service = config != nullptr && config_client_options(config).endpoints != nullptr;
+    struct baton *client = knows_service ? agent_open_client(config, &result) : nullptr;
+    if (client != nullptr) {
         json_t *body = json_pack("{s:s, s:s, s:s, s:b}", "host", config->holder, "agent", config->name, "version",
                                  BATON_VERSION, "stopping", true);
         (void)json_object_update_new(body, rejection_render("file", rejection));
         const struct baton_call call = {.body = body, .timeout_ms = FAILED_START_MS, .is_one_round = true};
-        (void)heartbeat_post(client, call, NULL, &result);
+        (void)heartbeat_post(client, call, nullptr, &result);
         json_decref(body);
     }
     baton_close(client);

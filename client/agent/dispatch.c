@@ -23,12 +23,12 @@ static void handle_grant(struct agent *agent, struct pending *pending)
     struct pending *predecessor = pending_predecessor(pending, &agent->now);
     pending->slot = slots_admit(agent, pending) ? SLOT_FREE : SLOT_BUSY;
     pending_tell(pending, FIRING_GRANTED, &agent->now);
-    if (predecessor != NULL) {
+    if (predecessor != nullptr) {
         pending_tell(predecessor, FIRING_ASK_AGAIN, &agent->now);
     }
     if (pending->firing.state == FIRING_RETURNING) {
         request_return_grant(agent, pending);
-    } else if (!child_start(agent, pending, NULL)) {
+    } else if (!child_start(agent, pending, nullptr)) {
         pending_tell(pending, FIRING_ERROR, &agent->now);
     }
 }
@@ -52,7 +52,7 @@ static void handle_refusal(struct agent *agent, struct pending *pending)
 
 static void handle_replies(struct agent *agent)
 {
-    for (struct link_request *request; (request = link_take(agent->link)) != NULL;) {
+    for (struct link_request *request; (request = link_take(agent->link)) != nullptr;) {
         struct pending *pending = request->context;
         json_t *response = request->item.reply.response;
         visits_touch(&agent->visits, pending->job_state->index);
@@ -75,10 +75,10 @@ static void handle_replies(struct agent *agent)
 bool dispatch_reap(struct agent *agent, pid_t pid, int wait_status)
 {
     struct pending *pending = agent->children;
-    while (pending != NULL && pending->child.pid != pid) {
+    while (pending != nullptr && pending->child.pid != pid) {
         pending = pending->child.next;
     }
-    if (pending != NULL) {
+    if (pending != nullptr) {
         enum firing_event event = child_end(agent, pending, wait_status);
         if (event == FIRING_DECLINED) {
             condition_decline(agent, pending, &pending->child.decline);
@@ -90,7 +90,7 @@ bool dispatch_reap(struct agent *agent, pid_t pid, int wait_status)
         }
         pending_drop_key(pending);
     }
-    return pending != NULL;
+    return pending != nullptr;
 }
 
 /* ---- steps ---- */
@@ -106,7 +106,7 @@ static void cancel_if_given_up(struct agent *agent, struct pending *pending)
     bool is_new = pending->firing.state == FIRING_WAITING && pending->firing.heard_ms == 0 && !pending->is_accounted;
     if (is_new && given_up_has(&agent->given_up, key_of(agent, pending))) {
         log_event(&agent->log, LOG_DEBUG, "firing ignored, because this host has given it up", "schedule",
-                  pending->job_state->schedule, "occurrence", pending->firing.name, NULL);
+                  pending->job_state->schedule, "occurrence", pending->firing.name, nullptr);
         pending->is_accounted = true;
         pending_cancel(pending, "this host has given it up");
     }
@@ -124,9 +124,9 @@ static void give_up(struct agent *agent, struct pending *pending)
     if (pending->was_refused) {
         reason = refusal->is_held_here ? SKIP_STILL_RUNNING : refusal->skip;
         text = refusal->is_held_here ? "" : refusal->text;
-    } else if (pending->cancelled_by != NULL || firing_left_ms(&pending->firing, agent->now.wall_ms) > 0) {
+    } else if (pending->cancelled_by != nullptr || firing_left_ms(&pending->firing, agent->now.wall_ms) > 0) {
         reason = SKIP_OTHER;
-        text = pending->cancelled_by != NULL ? pending->cancelled_by : "baton run was stopped";
+        text = pending->cancelled_by != nullptr ? pending->cancelled_by : "baton run was stopped";
     }
     if (!pending->is_accounted && (!pending->was_refused || (outcome_is_dropped(refusal) && !refusal->is_drained))) {
         firing_log_drop(agent, pending, reason, text);
@@ -139,7 +139,7 @@ static void give_up(struct agent *agent, struct pending *pending)
 
 static void abort_step(struct agent *agent, struct pending *pending)
 {
-    if (pending->check != NULL || pending->preparation != NULL) {
+    if (pending->check != nullptr || pending->preparation != nullptr) {
         condition_stop(agent, pending);
     } else if (pending->child.pid != 0) {
         child_drain(pending);
@@ -154,7 +154,7 @@ static void tend_step(struct agent *agent, struct pending *pending)
 {
     pending_tell(pending, FIRING_NOTHING, &agent->now);
     enum firing_state state = pending->firing.state;
-    if (state == FIRING_WITHDRAWING || (state == FIRING_ENDING && pending->cancelled_by != NULL) ||
+    if (state == FIRING_WITHDRAWING || (state == FIRING_ENDING && pending->cancelled_by != nullptr) ||
         (agent->stops && (state == FIRING_RUNNING || state == FIRING_RETURNING))) {
         abort_step(agent, pending);
     }
@@ -187,7 +187,7 @@ static uint64_t begin_step(struct agent *agent, struct pending *pending)
 static void prompt_predecessor(const struct agent *agent, const struct pending *pending)
 {
     struct pending *predecessor = pending_predecessor(pending, &agent->now);
-    if (predecessor != NULL && predecessor->firing.state == FIRING_WAITING && pending_is_due(pending, &agent->now)) {
+    if (predecessor != nullptr && predecessor->firing.state == FIRING_WAITING && pending_is_due(pending, &agent->now)) {
         pending_tell(predecessor, FIRING_ASK_AGAIN, &agent->now);
     }
 }
@@ -195,7 +195,7 @@ static void prompt_predecessor(const struct agent *agent, const struct pending *
 static uint64_t advance_job(struct agent *agent, struct job_state *job_state)
 {
     uint64_t wake_ms = UINT64_MAX;
-    for (struct pending *pending = job_state->pendings, *next; pending != NULL; pending = next) {
+    for (struct pending *pending = job_state->pendings, *next; pending != nullptr; pending = next) {
         next = pending->next;
         if (pending->firing.state != FIRING_WAITING) {
             tend_step(agent, pending);
@@ -216,10 +216,10 @@ static uint64_t advance_job(struct agent *agent, struct job_state *job_state)
 static bool needs_every_visit(const struct job_state *job_state)
 {
     const struct pending *pending = job_state->pendings;
-    while (pending != NULL && pending->check == NULL && pending->preparation == NULL && !slots_concern(pending)) {
+    while (pending != nullptr && pending->check == nullptr && pending->preparation == nullptr && !slots_concern(pending)) {
         pending = pending->next;
     }
-    return pending != NULL;
+    return pending != nullptr;
 }
 
 /* Advances the visited jobs, and returns the time until any job needs the loop again. */
@@ -268,13 +268,13 @@ void dispatch_plan(struct agent *agent)
                 sync_reread(agent->sync, job_state->schedule);
             }
         }
-        if (job_state->dealt_to_s != dealt_to_s && job_state->job->legacy_id != NULL) {
+        if (job_state->dealt_to_s != dealt_to_s && job_state->job->legacy_id != nullptr) {
             /* The job is a crontab line that may have to run under the id that older releases gave it (legacy_ids.c).
              * Its new firing is held back until the sync thread has checked which id applies, so ask for that check. */
             sync_reconcile(agent->sync, job_state->schedule);
         }
         job_state_cancel_surplus(job_state);
-        for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+        for (struct pending *pending = job_state->pendings; pending != nullptr; pending = pending->next) {
             if (agent->stops) {
                 pending_cancel(pending, "the agent is stopping");
             }
@@ -288,7 +288,7 @@ void dispatch_plan(struct agent *agent)
 static bool is_overloaded(const struct agent *agent)
 {
     size_t slow = 0;
-    for (const struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
+    for (const struct pending *pending = agent->children; pending != nullptr; pending = pending->child.next) {
         slow += pending->child.is_confirming && agent->now.boot_ms >= pending->child.launched_ms + SLOW_MS;
     }
     return slow >= SLOW_MOST;
@@ -301,7 +301,7 @@ static uint64_t flush(struct agent *agent, size_t most)
 {
     size_t starts = 0;
     uint64_t wake_ms = UINT64_MAX;
-    for (const struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
+    for (const struct pending *pending = agent->children; pending != nullptr; pending = pending->child.next) {
         uint64_t lapses_ms = pending->child.launched_ms + START_MS;
         if (pending->firing.state == FIRING_STARTING && agent->now.boot_ms < lapses_ms) {
             starts++;
@@ -332,11 +332,11 @@ uint64_t dispatch_work(struct agent *agent)
 
 bool dispatch_is_idle(const struct agent *agent)
 {
-    if (!agent->detaches && agent->children != NULL) {
+    if (!agent->detaches && agent->children != nullptr) {
         return false;
     }
     for (int i = 0; i < agent->job_state_count; i++) {
-        for (const struct pending *pending = agent->job_states[i]->pendings; pending != NULL; pending = pending->next) {
+        for (const struct pending *pending = agent->job_states[i]->pendings; pending != nullptr; pending = pending->next) {
             if (!agent->detaches || pending->child.pid == 0) {
                 return false;
             }

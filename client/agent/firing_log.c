@@ -25,10 +25,10 @@ static void log_skip(struct agent *agent, enum log_level level, const char *sche
         (void)snprintf(message, sizeof message, "%s", text);
     } else {
         (void)snprintf(message, sizeof message, "schedule %s skipped — %s%s", schedule,
-                       sentence != NULL ? sentence : "", reason != SKIP_WINDOW_OVER ? text : "");
+                       sentence != nullptr ? sentence : "", reason != SKIP_WINDOW_OVER ? text : "");
     }
     log_event(&agent->log, level, message, "schedule", schedule, "occurrence", occurrence, "reason",
-              outcome_skip_names[reason], NULL);
+              outcome_skip_names[reason], nullptr);
 }
 
 /* Whether `reason` is one of those that a decline produces. A few refusals by the service share these reasons. These
@@ -73,7 +73,7 @@ static void log_outage(struct agent *agent, const struct pending *pending, const
                   : is_outage      ? "lock service unavailable, retrying"
                                    : "invalid endpoint, the job keeps trying",
                   "schedule", job_state->schedule, "occurrence", pending->firing.name, "reason", outage->text,
-                  "endpoint_error", result_nonempty(outage->endpoint_error), NULL);
+                  "endpoint_error", result_nonempty(outage->endpoint_error), nullptr);
     }
 }
 
@@ -122,7 +122,7 @@ void firing_log_warning(struct agent *agent, const struct pending *pending, cons
         firing_log_timetable(agent, job_state, text);
     } else if (!is_about_timetable) {
         log_event(&agent->log, LOG_WARNING, "job warning", "schedule", job_state->schedule, "occurrence",
-                  pending->firing.name, "reason", text, NULL);
+                  pending->firing.name, "reason", text, nullptr);
     }
 }
 
@@ -131,7 +131,7 @@ void firing_report_clock(struct agent *agent, int64_t early_ms)
     int64_t error_ms = heartbeat_clock_error_ms(early_ms);
     if (error_ms != 0) {
         log_event(&agent->log, LOG_WARNING, "this host's clock is wrong: the cluster's decides when a window is open",
-                  early_ms > 0 ? "early_s" : "late_s", LOG_NUMBER(error_ms / 1000), NULL);
+                  early_ms > 0 ? "early_s" : "late_s", LOG_NUMBER(error_ms / 1000), nullptr);
         sync_amend_heartbeat(agent->sync, json_pack("{s:I}", "clock_error_ms", (json_int_t)error_ms));
     }
 }
@@ -141,33 +141,33 @@ void firing_log_output(struct agent *agent, const struct pending *pending, enum 
 {
     if (output[0] != 0) {
         log_event(&agent->log, level, "check output", "schedule", pending->job_state->schedule, "occurrence",
-                  pending->firing.name, "check", check, "output", output, NULL);
+                  pending->firing.name, "check", check, "output", output, nullptr);
     }
 }
 
 void firing_log_timetable(struct agent *agent, struct job_state *job_state, const char *text)
 {
     if (!job_state->has_timetable_warning) {
-        log_event(&agent->log, LOG_WARNING, "timetable warning", "schedule", job_state->schedule, "reason", text, NULL);
+        log_event(&agent->log, LOG_WARNING, "timetable warning", "schedule", job_state->schedule, "reason", text, nullptr);
     }
     job_state->has_timetable_warning = true;
 }
 
 void firing_log_run(struct agent *agent, const struct pending *pending, const struct outcome *outcome)
 {
-    const struct config_job *job = pending->job != NULL && pending->job->file != NULL ? pending->job : NULL;
-    bool is_blocked = outcome->exit_code > 0 && pending->job != NULL && sandbox_is_active() &&
-                      sandbox_blocked_program(pending->job->spec.command) != NULL;
+    const struct config_job *job = pending->job != nullptr && pending->job->file != nullptr ? pending->job : nullptr;
+    bool is_blocked = outcome->exit_code > 0 && pending->job != nullptr && sandbox_is_active() &&
+                      sandbox_blocked_program(pending->job->spec.command) != nullptr;
     char source[CONFIG_WHY_BYTES];
-    if (job != NULL) {
+    if (job != nullptr) {
         (void)snprintf(source, sizeof source, "%s:%d", job->file->absolute, job->line);
     }
     log_event(&agent->log, outcome->run == RUN_SUCCEEDED ? LOG_INFO : LOG_WARNING, "job ended", "schedule",
               pending->job_state->schedule, "occurrence", pending->firing.name, "outcome",
               outcome_run_names[outcome->run], "duration_ms", LOG_NUMBER(outcome->duration_ms), "exit_code",
-              outcome->exit_code >= 0 ? LOG_NUMBER(outcome->exit_code) : NULL, "token",
-              outcome->token != 0 ? LOG_NUMBER(outcome->token) : NULL, "attempt",
-              outcome->attempt > 1 ? LOG_NUMBER(outcome->attempt) : NULL, "reason",
-              outcome->text[0] != 0 ? outcome->text : NULL, "source", job != NULL ? source : NULL, "description",
-              job != NULL ? job->spec.description : NULL, "hint", is_blocked ? sandbox_advice() : NULL, NULL);
+              outcome->exit_code >= 0 ? LOG_NUMBER(outcome->exit_code) : nullptr, "token",
+              outcome->token != 0 ? LOG_NUMBER(outcome->token) : nullptr, "attempt",
+              outcome->attempt > 1 ? LOG_NUMBER(outcome->attempt) : nullptr, "reason",
+              outcome->text[0] != 0 ? outcome->text : nullptr, "source", job != nullptr ? source : nullptr, "description",
+              job != nullptr ? job->spec.description : nullptr, "hint", is_blocked ? sandbox_advice() : nullptr, nullptr);
 }

@@ -36,7 +36,7 @@ struct hook {
 static void warn(struct agent *agent, const char *schedule, const char *occurrence, const char *reason)
 {
     log_event(&agent->log, LOG_WARNING, "on_failure failed", "schedule", schedule, "occurrence", occurrence, "reason",
-              reason, "hint", sandbox_is_active() ? sandbox_advice() : NULL, NULL);
+              reason, "hint", sandbox_is_active() ? sandbox_advice() : nullptr, nullptr);
 }
 
 static void add_number(struct words *environment, const char *name, int64_t number)
@@ -71,20 +71,20 @@ void hook_add_job(struct words *environment, const struct preparation *preparati
         }
     }
     char **variables = config_job_environment(job);
-    environment->is_broken = environment->is_broken || variables == NULL;
-    for (size_t i = 0; variables != NULL && variables[i] != NULL; i++) {
+    environment->is_broken = environment->is_broken || variables == nullptr;
+    for (size_t i = 0; variables != nullptr && variables[i] != nullptr; i++) {
         words_set_if_absent(environment, variables[i]);
     }
     free((void *)variables);
     const char *const names[] = {"HOME", "USER", "LOGNAME"};
-    for (size_t i = 0; user != NULL && i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; user != nullptr && i < _Countof(names); i++) {
         char variable[PATH_MAX];
         (void)snprintf(variable, sizeof variable, "%s=%s", names[i], i == 0 ? user->home : user->name);
         words_set_if_absent(environment, variable);
     }
     if (!job->has_clean_environment) {
-        words_inherit(environment, user == NULL || user->is_caller);
-    } else if (getenv(CLIENT_FILE_VARIABLE) != NULL) {
+        words_inherit(environment, user == nullptr || user->is_caller);
+    } else if (getenv(CLIENT_FILE_VARIABLE) != nullptr) {
         char variable[sizeof CLIENT_FILE_VARIABLE + PATH_MAX];
         (void)snprintf(variable, sizeof variable, CLIENT_FILE_VARIABLE "=%s", getenv(CLIENT_FILE_VARIABLE));
         words_set_if_absent(environment, variable);
@@ -100,7 +100,7 @@ void hook_add_firing(struct words *environment, const struct pending *pending, c
     words_add(environment, "BATON_OCCURRENCE=%s", pending->firing.name);
     words_add(environment, "BATON_PLANNED_AT=%s", planned_at);
     words_add(environment, "BATON_HOLDER=%s", config->holder);
-    if (job->prefix != NULL) {
+    if (job->prefix != nullptr) {
         words_add(environment, "BATON_PREFIX=%s", job->prefix);
     }
 }
@@ -121,7 +121,7 @@ static pid_t start_process(const struct hook *hook, const struct config *config,
     if (options.is_labelled && !relay_open(&relay, &options)) {
         return -1;
     }
-    process.output_fds = options.is_labelled ? relay.fds : NULL;
+    process.output_fds = options.is_labelled ? relay.fds : nullptr;
     pid_t pid = process_start(&process);
     int error = errno;
     relay_close(&relay);
@@ -142,7 +142,7 @@ static bool start(struct agent *agent, struct hook *hook, const struct preparati
         return false;
     }
     struct words arguments = {0};
-    for (char **word = job->spec.on_failure; *word != NULL; word++) {
+    for (char **word = job->spec.on_failure; *word != nullptr; word++) {
         words_add(&arguments, "%s", *word);
     }
     hook_add_job(&hook->environment, preparation);
@@ -177,7 +177,7 @@ void hook_start(struct agent *agent, const struct pending *pending, const struct
     const struct config_job *job = pending->job;
     const char *occurrence = pending->firing.name;
     int running = 0;
-    for (const struct hook *other = agent->hooks; other != NULL; other = other->next) {
+    for (const struct hook *other = agent->hooks; other != nullptr; other = other->next) {
         running += strcmp(other->schedule, job->schedule) == 0;
     }
     if (running >= HOOKS_PER_SCHEDULE) {
@@ -185,8 +185,8 @@ void hook_start(struct agent *agent, const struct pending *pending, const struct
         return;
     }
     struct task *preparation = preparation_start(agent->tasks, pending->config, job);
-    struct hook *hook = preparation != NULL ? malloc(sizeof *hook) : NULL;
-    if (hook == NULL) {
+    struct hook *hook = preparation != nullptr ? malloc(sizeof *hook) : nullptr;
+    if (hook == nullptr) {
         task_close(&preparation);
         warn(agent, job->schedule, occurrence, "not started: too many lookups of its user or file hang");
         return;
@@ -220,7 +220,7 @@ static void report(struct agent *agent, const struct hook *hook, int wait_status
 
 void hooks_reap(struct agent *agent, pid_t pid, int wait_status)
 {
-    for (struct hook **link = &agent->hooks; *link != NULL; link = &(*link)->next) {
+    for (struct hook **link = &agent->hooks; *link != nullptr; link = &(*link)->next) {
         struct hook *hook = *link;
         if (hook->pid == pid) {
             report(agent, hook, wait_status);
@@ -240,10 +240,10 @@ static bool tend(struct agent *agent, struct hook *hook, bool is_over)
         warn(agent, hook->schedule, hook->occurrence, "not started: its user or environment_file was not read in time");
         return false;
     }
-    if (preparation != NULL && !start(agent, hook, preparation)) {
+    if (preparation != nullptr && !start(agent, hook, preparation)) {
         return false;
     }
-    if (preparation != NULL) {
+    if (preparation != nullptr) {
         task_close(&hook->preparation);
     }
     if (is_over && !hook->was_killed) {
@@ -256,7 +256,7 @@ static bool tend(struct agent *agent, struct hook *hook, bool is_over)
 uint64_t hooks_tend(struct agent *agent, bool kills_all)
 {
     uint64_t wake_ms = UINT64_MAX;
-    for (struct hook **link = &agent->hooks, *hook; (hook = *link) != NULL;) {
+    for (struct hook **link = &agent->hooks, *hook; (hook = *link) != nullptr;) {
         if (!tend(agent, hook, kills_all || hook->deadline_ms <= agent->now.boot_ms)) {
             *link = hook->next;
             hook_free(hook);

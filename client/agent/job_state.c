@@ -121,8 +121,8 @@ void job_state_clock_set(struct job_state *job_state, int64_t by_ms, const struc
 bool job_state_follow_cluster(struct job_state *job_state, int64_t early_ms, const struct moment *now)
 {
     const struct config_job *job = job_state->job;
-    early_ms = job != NULL && config_job_follows_cluster_clock(job) ? early_ms : 0;
-    if (job == NULL || early_ms == job_state->early_ms) {
+    early_ms = job != nullptr && config_job_follows_cluster_clock(job) ? early_ms : 0;
+    if (job == nullptr || early_ms == job_state->early_ms) {
         return false;
     }
     bool goes_back = early_ms > job_state->early_ms;
@@ -132,7 +132,7 @@ bool job_state_follow_cluster(struct job_state *job_state, int64_t early_ms, con
         job_state_begin(job_state, now);
         job_state->new_until_s = MIN(job_state->new_until_s, plan_ms(job_state, now) / SECOND_MS);
     }
-    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+    for (struct pending *pending = job_state->pendings; pending != nullptr; pending = pending->next) {
         pending->firing.early_ms = pending->is_trigger ? 0 : early_ms;
         pending_apply_job(pending, job);
     }
@@ -145,12 +145,12 @@ bool job_state_follow_cluster(struct job_state *job_state, int64_t early_ms, con
 static struct pending *pending_insert(struct job_state *job_state, const struct pending *model)
 {
     struct pending **link = &job_state->pendings;
-    while (*link != NULL && (*link)->firing.planned_ms <= model->firing.planned_ms) {
+    while (*link != nullptr && (*link)->firing.planned_ms <= model->firing.planned_ms) {
         link = &(*link)->next;
     }
     struct pending *pending = malloc(sizeof *pending);
-    if (pending == NULL) {
-        return NULL;
+    if (pending == nullptr) {
+        return nullptr;
     }
     *pending = *model;
     pending->next = *link;
@@ -162,8 +162,8 @@ static struct pending *pending_insert(struct job_state *job_state, const struct 
 static struct pending *pending_add(struct job_state *job_state, const struct pending *model, const struct moment *now)
 {
     struct pending *pending = pending_insert(job_state, model);
-    if (pending == NULL) {
-        return NULL;
+    if (pending == nullptr) {
+        return nullptr;
     }
     struct firing *firing = &pending->firing;
     uint64_t delay_ms = pending_delay_ms(pending, job_state->job, job_state->holder, job_state->recent_runs);
@@ -204,7 +204,7 @@ static void pending_remove(struct job_state *job_state, struct pending *pending)
 struct pending *job_state_find(const struct job_state *job_state, const char *occurrence)
 {
     struct pending *pending = job_state->pendings;
-    while (pending != NULL && strcmp(pending->firing.name, occurrence) != 0) {
+    while (pending != nullptr && strcmp(pending->firing.name, occurrence) != 0) {
         pending = pending->next;
     }
     return pending;
@@ -213,7 +213,7 @@ struct pending *job_state_find(const struct job_state *job_state, const char *oc
 int job_state_count(const struct job_state *job_state, bool (*matches)(const struct pending *pending))
 {
     int count = 0;
-    for (const struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+    for (const struct pending *pending = job_state->pendings; pending != nullptr; pending = pending->next) {
         count += matches(pending);
     }
     return count;
@@ -226,7 +226,7 @@ int job_state_compare(const void *one, const void *other)
 
 void job_state_close(struct job_state *job_state)
 {
-    while (job_state->pendings != NULL) {
+    while (job_state->pendings != nullptr) {
         pending_remove(job_state, job_state->pendings);
     }
     free(job_state->schedule);
@@ -236,12 +236,12 @@ void job_state_switch(struct job_state *job_state, struct job_state *previous, c
 {
     job_state->switched_s = plan_ms(job_state, now) / SECOND_MS;
     job_state_plan(job_state, now);
-    for (struct pending *old = previous != NULL ? previous->pendings : NULL; old != NULL; old = old->next) {
+    for (struct pending *old = previous != nullptr ? previous->pendings : nullptr; old != nullptr; old = old->next) {
         if (!old->is_trigger && !old->is_catch_up && !old->is_accounted && old->child.pid == 0 &&
-            old->cancelled_by == NULL) {
+            old->cancelled_by == nullptr) {
             const struct pending pending = pending_planned(job_state, old->planned_at_s, 0);
             old->is_accounted =
-                job_state_find(job_state, old->firing.name) == NULL && pending_add(job_state, &pending, now) != NULL;
+                job_state_find(job_state, old->firing.name) == nullptr && pending_add(job_state, &pending, now) != nullptr;
             pending_cancel(old, "its job has another id now");
         }
     }
@@ -326,7 +326,7 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
     job_state->dealt_from_s = follows ? job_state->dealt_from_s : planned_s;
     job_state->dealt_to_s = planned_s;
     plan_after(job_state, planned_s);
-    if (job_state_find(job_state, pending.firing.name) != NULL) {
+    if (job_state_find(job_state, pending.firing.name) != nullptr) {
         return false;
     }
     pending.may_predate_schedule = late_ms > FIRING_ON_TIME_MS || planned_s <= job_state->new_until_s;
@@ -335,17 +335,17 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
     }
     bool awaits_ledger = !job_state->knows_ledger && depends_on_ledger(&pending, late_ms);
     pending.is_catch_up =
-        (pending.may_predate_schedule && !job_state->is_declared) || awaits_ledger || job_state->job->legacy_id != NULL;
-    return pending_add(job_state, &pending, now) == NULL &&
+        (pending.may_predate_schedule && !job_state->is_declared) || awaits_ledger || job_state->job->legacy_id != nullptr;
+    return pending_add(job_state, &pending, now) == nullptr &&
            drop(job_state, planned_s, SKIP_OTHER, "out of memory", miss);
 }
 
 bool job_state_advance(struct job_state *job_state, const struct moment *now, struct job_state_miss *miss)
 {
-    if (job_state->job != NULL && job_state->has_next) {
+    if (job_state->job != nullptr && job_state->has_next) {
         follow_zone(job_state, now);
     }
-    while (job_state->job != NULL && job_state->has_next && job_state->next_s * SECOND_MS <= plan_ms(job_state, now)) {
+    while (job_state->job != nullptr && job_state->has_next && job_state->next_s * SECOND_MS <= plan_ms(job_state, now)) {
         if (take_up_next(job_state, now, miss)) {
             return true;
         }
@@ -355,7 +355,7 @@ bool job_state_advance(struct job_state *job_state, const struct moment *now, st
 
 static bool is_waiting(const struct pending *pending)
 {
-    return !pending_is_running(pending) && pending->cancelled_by == NULL;
+    return !pending_is_running(pending) && pending->cancelled_by == nullptr;
 }
 
 /* Cancels the firings of a removed or invalid job. For any other job, cancels the oldest waiting firings beyond
@@ -363,10 +363,10 @@ static bool is_waiting(const struct pending *pending)
 void job_state_cancel_surplus(struct job_state *job_state)
 {
     int surplus = job_state_count(job_state, is_waiting) - JOB_STATE_PENDING_MAX;
-    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
-        if (job_state->job == NULL) {
+    for (struct pending *pending = job_state->pendings; pending != nullptr; pending = pending->next) {
+        if (job_state->job == nullptr) {
             pending_cancel(pending, "its job was removed from the configuration");
-        } else if (job_state->job->problem != NULL) {
+        } else if (job_state->job->problem != nullptr) {
             pending_cancel(pending, "its job has an error");
         } else if (surplus > 0 && is_waiting(pending)) {
             pending_cancel(pending, "too many firings are pending");
@@ -380,8 +380,8 @@ void job_state_cancel_surplus(struct job_state *job_state)
  * service would record that firing as missed. */
 uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct moment *now)
 {
-    for (const struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
-        if (pending->cancelled_by == NULL) {
+    for (const struct pending *pending = job_state->pendings; pending != nullptr; pending = pending->next) {
+        if (pending->cancelled_by == nullptr) {
             return (uint64_t)MAX(job_state->next_s * SECOND_MS - WITHDRAWAL_MS - plan_ms(job_state, now), 0);
         }
     }
@@ -390,10 +390,10 @@ uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct
 
 uint64_t job_state_wake_ms(const struct job_state *job_state, const struct moment *now)
 {
-    if (job_state->former != NULL) {
+    if (job_state->former != nullptr) {
         return job_state_retirement_ms(job_state, now);
     }
-    bool has_next = job_state->job != NULL && job_state->has_next;
+    bool has_next = job_state->job != nullptr && job_state->has_next;
     return has_next ? (uint64_t)MAX(job_state->next_s * SECOND_MS - plan_ms(job_state, now), 0) : UINT64_MAX;
 }
 
@@ -403,7 +403,7 @@ bool job_state_declared(struct job_state *job_state, int64_t changed_ms, struct 
 {
     job_state->is_declared = job_state->knows_ledger = true;
     job_state->changed_ms = changed_ms;
-    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+    for (struct pending *pending = job_state->pendings; pending != nullptr; pending = pending->next) {
         if (pending->is_catch_up && pending->may_predate_schedule &&
             predates_schedule(job_state, pending->firing.planned_ms)) {
             int64_t planned_s = pending->planned_at_s;
@@ -431,7 +431,7 @@ static bool is_worth_resuming(const struct config_job *job, enum job_state_progr
     case JOB_STATE_UNASKED:
         return job->spec.is_rolling || timetable_is_at(&job->timetable);
     case JOB_STATE_SKIPPED: /* a parent that was skipped may still succeed */
-        return job->spec.constraints.after != NULL;
+        return job->spec.constraints.after != nullptr;
     /* If a pause makes a host skip its turn in a round, the service closes that firing. So a firing that is still open
      * was only delayed by the pause. */
     case JOB_STATE_PAUSED:
@@ -444,7 +444,7 @@ static bool is_worth_resuming(const struct config_job *job, enum job_state_progr
      * before the refusal. */
     case JOB_STATE_REFUSED:
     case JOB_STATE_WAITING:
-        return still_waits(job, job->limit != NULL ? WAIT_FOR_LIMIT : WAIT_FOR_SLOT, late_ms);
+        return still_waits(job, job->limit != nullptr ? WAIT_FOR_LIMIT : WAIT_FOR_SLOT, late_ms);
     default:
         return true;
     }
@@ -467,7 +467,7 @@ static int64_t grace_ms(struct job_state *job_state, int64_t planned_s, enum job
  * the time that the host was off, but must not run a firing that a pause has skipped. */
 static void cancel_catch_up(struct job_state *job_state, int64_t planned_s)
 {
-    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+    for (struct pending *pending = job_state->pendings; pending != nullptr; pending = pending->next) {
         if (pending->is_catch_up && pending->planned_at_s == planned_s) {
             pending_cancel(pending, "it came due during a pause");
         }
@@ -491,12 +491,12 @@ void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_s
     bool is_planned = timetable_fires_at(&job->timetable, planned_s);
     struct pending pending = pending_planned(job_state, planned_s, is_planned ? 0 : planned_s + YEAR_S);
     struct pending *known = job_state_find(job_state, pending.firing.name);
-    if (known != NULL) {
+    if (known != nullptr) {
         known->is_catch_up = false;
     } else if (!was_dealt_with(job_state, planned_s) && firing_left_ms(&pending.firing, now->wall_ms) > 0) {
         known = pending_add(job_state, &pending, now);
     }
-    if (known != NULL) {
+    if (known != nullptr) {
         known->firing.is_attempted |= progress == JOB_STATE_ATTEMPTED;
         known->firing.awaits_turn |= progress == JOB_STATE_WAITING;
     }
@@ -518,7 +518,7 @@ void job_state_trigger(struct job_state *job_state, const char *occurrence, int6
                               .is_trigger = true};
     (void)snprintf(pending.firing.name, sizeof pending.firing.name, "%s", occurrence);
     pending_apply_job(&pending, job_state->job);
-    if (job_state_find(job_state, occurrence) == NULL && pending_add(job_state, &pending, now) != NULL) {
+    if (job_state_find(job_state, occurrence) == nullptr && pending_add(job_state, &pending, now) != nullptr) {
         (void)snprintf(job_state->triggers[job_state->trigger_count++ % JOB_STATE_TRIGGERS], JOB_STATE_TRIGGER_BYTES,
                        "%s", occurrence);
     }
@@ -531,14 +531,14 @@ struct pending *job_state_adopt(const struct pending *model)
     struct job_state *job_state = model->job_state;
     struct pending *waiting = job_state_find(job_state, model->firing.name);
     struct pending *pending = pending_insert(job_state, model);
-    if (pending == NULL) {
-        return NULL;
+    if (pending == nullptr) {
+        return nullptr;
     }
-    if (waiting != NULL) {
+    if (waiting != nullptr) {
         waiting->is_accounted = true;
         pending_cancel(waiting, "its turn was resumed");
     }
-    if (job_state->job != NULL) {
+    if (job_state->job != nullptr) {
         if (!pending->is_trigger && timetable_fires_at(&job_state->job->timetable, pending->planned_at_s)) {
             /* Recompute the window's end, because the stored one was based on the clock before the reboot. */
             (void)timetable_next(&job_state->job->timetable, pending->planned_at_s, &pending->ends_s);

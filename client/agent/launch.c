@@ -21,7 +21,7 @@ enum { CHANNEL_FD = PROCESS_FIRST_FD, INPUT_FD };
 
 static void add(struct words *arguments, const char *name, const char *value)
 {
-    if (value != NULL) {
+    if (value != nullptr) {
         words_add(arguments, "%s", name);
         words_add(arguments, "%s", value);
     }
@@ -50,14 +50,14 @@ static void add_settings(struct words *arguments, const struct pending *pending)
     add(arguments, "--handover", "--standby");
     words_add(arguments, "--progress-fd=%d", CHANNEL_FD);
     add(arguments, "--log-level", "error"); /* the agent logs the outcome itself */
-    add(arguments, "--log-format", config->logs_json ? "json" : NULL);
+    add(arguments, "--log-format", config->logs_json ? "json" : nullptr);
 }
 
 /* Adds the arguments for a resumed turn. Its command has already run, so `true` takes its place. `job` is NULL if the
  * job was removed. */
 static void add_resumed_job(struct words *arguments, const char *schedule, const struct config_job *job)
 {
-    if (job != NULL) {
+    if (job != nullptr) {
         add_keys(arguments, job);
     }
     add(arguments, schedule, "--");
@@ -67,7 +67,7 @@ static void add_resumed_job(struct words *arguments, const char *schedule, const
 static void add_job(struct words *arguments, const struct config_job *job)
 {
     add_keys(arguments, job);
-    if (job->input != NULL) {
+    if (job->input != nullptr) {
         words_add(arguments, "--input-fd=%d", INPUT_FD);
     }
     add(arguments, "--mailer", job->mailer);
@@ -75,7 +75,7 @@ static void add_job(struct words *arguments, const struct config_job *job)
         words_add(arguments, "--mail-only-failure");
     }
     add(arguments, job->schedule, "--");
-    for (char **word = job->spec.command; *word != NULL; word++) {
+    for (char **word = job->spec.command; *word != nullptr; word++) {
         words_add(arguments, "%s", *word);
     }
 }
@@ -85,9 +85,9 @@ static void add_job(struct words *arguments, const struct config_job *job)
 static void add_variables(struct words *environment, const struct config_job *job)
 {
     char **variables = config_job_environment(job);
-    environment->is_broken = variables == NULL;
+    environment->is_broken = variables == nullptr;
     words_inherit(environment, true);
-    for (size_t i = 0; variables != NULL && variables[i] != NULL; i++) {
+    for (size_t i = 0; variables != nullptr && variables[i] != nullptr; i++) {
         bool is_default = config_job_allows_override(job, variables[i]);
         words_add(environment, "%s%s", is_default ? RUN_DEFAULT_ENV_PREFIX : RUN_JOB_ENV_PREFIX, variables[i]);
     }
@@ -117,15 +117,15 @@ static int open_input(const char *text)
 
 static pid_t start(const struct pending *pending, const json_t *turn, int channel)
 {
-    const char *text = turn == NULL ? pending->job->input : NULL;
-    int input = text != NULL ? open_input(text) : -1;
-    if (text != NULL && input < 0) {
+    const char *text = turn == nullptr ? pending->job->input : nullptr;
+    int input = text != nullptr ? open_input(text) : -1;
+    if (text != nullptr && input < 0) {
         return -1;
     }
     struct words arguments = {0};
     struct words environment = {0};
     add_settings(&arguments, pending);
-    if (turn != NULL) {
+    if (turn != nullptr) {
         add_resumed_job(&arguments, pending->job_state->schedule, pending->job_state->job);
     } else {
         add_job(&arguments, pending->job);
@@ -174,7 +174,7 @@ static bool send_handover(int channel, const struct agent *agent, const struct p
                                 .owner = config_job_owner(pending->job),
                                 .margin_ms = pending->job->spec.margin_ms,
                                 .agent_began_ms = agent->began.boot_ms};
-    return turn != NULL ? handover_send_stored(channel, &handover, turn, &pending->job->spec)
+    return turn != nullptr ? handover_send_stored(channel, &handover, turn, &pending->job->spec)
                         : send_grant(channel, agent, pending, &handover);
 }
 

@@ -14,7 +14,7 @@
 void legacy_ids_set(struct agent *agent, const char *id, bool is_used)
 {
     json_t **ids = &agent->options.legacy_ids;
-    *ids = *ids != NULL ? *ids : json_object();
+    *ids = *ids != nullptr ? *ids : json_object();
     (void)(is_used ? json_object_set_new(*ids, id, json_true()) : json_object_del(*ids, id));
 }
 
@@ -23,24 +23,24 @@ struct config *legacy_ids_restore(struct agent *agent, struct config *config)
     json_t *saved = sync_saved_ids(agent->sync);
     for (const struct config_job *job = config->jobs; job < config->jobs + config->job_count; job++) {
         char schedule[3 * BATON_NAME_MAX];
-        if (job->legacy_id != NULL &&
+        if (job->legacy_id != nullptr &&
             snprintf(schedule, sizeof schedule, "%s%s", job->legacy_id, job->schedule + strlen(job->spec.id)) > 0 &&
-            json_object_get(saved, schedule) != NULL) {
+            json_object_get(saved, schedule) != nullptr) {
             legacy_ids_set(agent, job->legacy_id, true);
         }
     }
     json_decref(saved);
-    struct load *load = agent->options.legacy_ids != NULL
-                            ? load_open(LOAD_SAME_TEXTS, &agent->options, config, NULL, agent->now.wall_ms / 1000)
-                            : NULL;
-    if (load == NULL) {
+    struct load *load = agent->options.legacy_ids != nullptr
+                            ? load_open(LOAD_SAME_TEXTS, &agent->options, config, nullptr, agent->now.wall_ms / 1000)
+                            : nullptr;
+    if (load == nullptr) {
         return config;
     }
     load_run(load);
     struct config *again = load_take_config(load);
     load_close(load);
-    config_close(again != NULL ? config : NULL);
-    return again != NULL ? again : config;
+    config_close(again != nullptr ? config : nullptr);
+    return again != nullptr ? again : config;
 }
 
 /* Cancels the held firings of a job whose id is about to change. Returns the planned time of the newest cancelled
@@ -49,7 +49,7 @@ static int64_t cancel_held(struct agent *agent, struct job_state *job_state)
 {
     int64_t planned_s = 0;
     visits_touch(&agent->visits, job_state->index);
-    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+    for (struct pending *pending = job_state->pendings; pending != nullptr; pending = pending->next) {
         if (pending->is_catch_up) {
             planned_s = pending->firing.planned_ms > agent->began.wall_ms ? pending->planned_at_s : planned_s;
             pending->is_accounted = true;
@@ -67,18 +67,18 @@ void legacy_ids_apply(struct agent *agent, struct load *load)
     json_t *moved = json_object();
     for (int i = 0; i < agent->config->job_count; i++) {
         const struct config_job *job = &agent->config->jobs[i];
-        bool is_used = job->legacy_id != NULL && strcmp(job->legacy_id, job->spec.id) == 0;
-        if (job->legacy_id != NULL && is_used != (json_object_get(load->options.legacy_ids, job->legacy_id) != NULL)) {
+        bool is_used = job->legacy_id != nullptr && strcmp(job->legacy_id, job->spec.id) == 0;
+        if (job->legacy_id != nullptr && is_used != (json_object_get(load->options.legacy_ids, job->legacy_id) != nullptr)) {
             int64_t planned_s = cancel_held(agent, agent->job_states[i]);
             (void)json_object_set_new(moved, job->legacy_id, json_integer(is_used ? planned_s : 0));
         }
     }
     memcpy(rejection, agent->rejection, sizeof rejection);
-    struct config *config = json_object_size(moved) > 0 ? load_take_config(load) : NULL;
-    if (config != NULL && agent_take_config(agent, config)) {
+    struct config *config = json_object_size(moved) > 0 ? load_take_config(load) : nullptr;
+    if (config != nullptr && agent_take_config(agent, config)) {
         for (int i = 0; i < config->job_count; i++) {
             const char *id = config->jobs[i].legacy_id;
-            int64_t planned_s = id != NULL ? json_integer_value(json_object_get(moved, id)) : 0;
+            int64_t planned_s = id != nullptr ? json_integer_value(json_object_get(moved, id)) : 0;
             if (planned_s != 0) {
                 job_state_resume(agent->job_states[i], planned_s, JOB_STATE_UNASKED, &agent->now);
             }
@@ -88,7 +88,7 @@ void legacy_ids_apply(struct agent *agent, struct load *load)
             agent_declare_rejection(agent, rejection);
         }
     } else if (json_object_size(moved) > 0) {
-        log_event(&agent->log, LOG_ERROR, "lines whose id has changed do not run", "reason", load->why, NULL);
+        log_event(&agent->log, LOG_ERROR, "lines whose id has changed do not run", "reason", load->why, nullptr);
         config_close(config);
     }
     json_decref(moved);

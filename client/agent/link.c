@@ -68,8 +68,8 @@ static bool is_spare_descriptor(int fd)
 
 static void queue_push(struct queue *queue, struct link_request *request)
 {
-    request->next = NULL;
-    *(queue->first != NULL ? &queue->last->next : &queue->first) = request;
+    request->next = nullptr;
+    *(queue->first != nullptr ? &queue->last->next : &queue->first) = request;
     queue->last = request;
     queue->count++;
 }
@@ -77,14 +77,14 @@ static void queue_push(struct queue *queue, struct link_request *request)
 static struct link_request *queue_pop(struct queue *queue)
 {
     struct link_request *request = queue->first;
-    queue->first = request != NULL ? request->next : NULL;
-    queue->count -= request != NULL;
+    queue->first = request != nullptr ? request->next : nullptr;
+    queue->count -= request != nullptr;
     return request;
 }
 
 static void queue_move(struct queue *from, struct queue *to)
 {
-    for (struct link_request *request; (request = queue_pop(from)) != NULL;) {
+    for (struct link_request *request; (request = queue_pop(from)) != nullptr;) {
         queue_push(to, request);
     }
 }
@@ -92,12 +92,12 @@ static void queue_move(struct queue *from, struct queue *to)
 /* Returns false if `request` is not in the queue. */
 static bool queue_remove(struct queue *queue, const struct link_request *request)
 {
-    struct link_request *before = NULL;
+    struct link_request *before = nullptr;
     struct link_request **at = &queue->first;
-    for (; *at != NULL && *at != request; at = &before->next) {
+    for (; *at != nullptr && *at != request; at = &before->next) {
         before = *at;
     }
-    if (*at == NULL) {
+    if (*at == nullptr) {
         return false;
     }
     *at = request->next;
@@ -110,7 +110,7 @@ static bool queue_remove(struct queue *queue, const struct link_request *request
 static void finish_all(struct link *link, struct queue *requests)
 {
     (void)pthread_mutex_lock(&link->mutex);
-    if (requests->first != NULL) {
+    if (requests->first != nullptr) {
         (void)eventfd_write(link->news, 1);
     }
     queue_move(requests, &link->done);
@@ -139,12 +139,12 @@ static bool is_batch_cancelled(void *context)
 static bool is_route_refused(const struct acquire_reply *reply)
 {
     int status = reply->result.http_status;
-    return reply->response == NULL && status / 100 == 4 && (status == 404 || reply->result.status == BATON_UNAVAILABLE);
+    return reply->response == nullptr && status / 100 == 4 && (status == 404 || reply->result.status == BATON_UNAVAILABLE);
 }
 
 static bool is_outage(const struct acquire_reply *reply)
 {
-    return reply->response == NULL && reply->result.status == BATON_UNAVAILABLE;
+    return reply->response == nullptr && reply->result.status == BATON_UNAVAILABLE;
 }
 
 static bool is_in_time(const struct link_request *request)
@@ -158,12 +158,12 @@ static void send_together(struct link *link, const struct queue *batch)
 {
     struct acquire_item *items[ACQUIRE_BATCH_MAX];
     size_t count = 0;
-    for (struct link_request *request = batch->first; request != NULL; request = request->next) {
+    for (struct link_request *request = batch->first; request != nullptr; request = request->next) {
         items[count++] = &request->item;
     }
     acquire_batch_send(link->client, items, count);
     bool is_served = !is_route_refused(&batch->first->item.reply);
-    for (struct link_request *request = batch->first; request != NULL; request = request->next) {
+    for (struct link_request *request = batch->first; request != nullptr; request = request->next) {
         request->has_reply = is_served;
     }
     link->singly_until_ms = is_served ? 0 : clock_boot_ms() + SINGLY_MS;
@@ -177,7 +177,7 @@ static const struct acquire_reply *send_batch(struct link *link, const struct qu
     if (clock_boot_ms() >= link->singly_until_ms) {
         send_together(link, batch);
     }
-    for (struct link_request *request = batch->first; request != NULL; request = request->next) {
+    for (struct link_request *request = batch->first; request != nullptr; request = request->next) {
         if (!request->has_reply && is_in_time(request)) {
             json_decref(request->item.reply.response);
             request->item.reply = (struct acquire_reply){0};
@@ -188,7 +188,7 @@ static const struct acquire_reply *send_batch(struct link *link, const struct qu
             return &request->item.reply;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Called when a request has found the service unavailable. Copies that reply, `outage`, to the batch's unanswered
@@ -203,7 +203,7 @@ static void share_outage(struct link *link, struct queue *batch, const struct ac
         queue_move(&link->queued, batch);
     }
     (void)pthread_mutex_unlock(&link->mutex);
-    for (struct link_request *request = batch->first; request != NULL; request = request->next) {
+    for (struct link_request *request = batch->first; request != nullptr; request = request->next) {
         if (!request->has_reply || is_outage(&request->item.reply)) {
             json_decref(request->item.reply.response);
             request->item.reply = *outage;
@@ -223,11 +223,11 @@ static bool take_over(struct link *link, struct queue *batch)
     if (link->is_reconfigured) {
         baton_close(link->client);
         link->client = link->next_client;
-        link->next_client = NULL;
+        link->next_client = nullptr;
         link->is_reconfigured = false;
         link->singly_until_ms = 0;
     }
-    while (link->queued.first != NULL && batch->count < ACQUIRE_BATCH_MAX &&
+    while (link->queued.first != nullptr && batch->count < ACQUIRE_BATCH_MAX &&
            batch->count + link->done.count < link->room) {
         struct link_request *request = queue_pop(&link->queued);
         queue_push(is_in_time(request) ? batch : &late, request);
@@ -243,18 +243,18 @@ static void *link_run(void *context)
 {
     struct link *link = context;
     for (struct queue batch = {0}; take_over(link, &batch);) {
-        if (batch.first == NULL) {
+        if (batch.first == nullptr) {
             (void)poll(&(struct pollfd){.fd = link->wake, .events = POLLIN}, 1, -1);
             continue;
         }
         const struct acquire_reply *outage = send_batch(link, &batch);
-        if (outage != NULL) {
+        if (outage != nullptr) {
             share_outage(link, &batch, outage);
         }
         finish_all(link, &batch);
     }
     baton_close(link->client);
-    return NULL;
+    return nullptr;
 }
 
 /* ---- waiters ---- */
@@ -294,7 +294,7 @@ static void *waiter_run(void *context)
     }
     request->has_reply = true;
     finish(request->link, request);
-    return NULL;
+    return nullptr;
 }
 
 /* Releases an unused grant. `reason=returned` keeps the service from recording a failed start. */
@@ -304,7 +304,7 @@ static enum baton_status return_grant(const struct link_request *request)
     struct baton_call call = {.method = "DELETE", .path = path, .timeout_ms = RETURN_MS, .may_repeat = true};
     (void)snprintf(path, sizeof path, "/locks/%s?token=%" PRIu64 "&outcome=abandoned&reason=returned",
                    request->item.schedule, request->token);
-    return baton_call(request->waiter, &call, NULL, NULL);
+    return baton_call(request->waiter, &call, nullptr, nullptr);
 }
 
 static void *returner_run(void *context)
@@ -314,13 +314,13 @@ static void *returner_run(void *context)
     while (return_grant(request) == BATON_UNAVAILABLE && is_in_time(request) && poll(&cancel, 1, HURRY_MS) == 0) {
     }
     finish(request->link, request);
-    return NULL;
+    return nullptr;
 }
 
 static void waiter_free(struct link_request *request)
 {
     baton_close(request->waiter);
-    request->waiter = NULL;
+    request->waiter = nullptr;
     if (request->cancel >= 0) {
         (void)close(request->cancel);
     }
@@ -335,7 +335,7 @@ static bool waiter_start(struct link *link, struct link_request *request, struct
     request->waiter = client;
     request->cancel = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     bool has_descriptor = request->item.wait_ms > 0 ? is_spare_descriptor(request->cancel) : request->cancel >= 0;
-    bool is_started = client != NULL && has_descriptor && pthread_attr_init(&attributes) == 0;
+    bool is_started = client != nullptr && has_descriptor && pthread_attr_init(&attributes) == 0;
     if (is_started) {
         (void)pthread_attr_setstacksize(&attributes, WAITER_STACK_BYTES);
         is_started = pthread_create(&request->thread, &attributes, run, request) == 0;
@@ -361,32 +361,32 @@ static void link_free(struct link *link)
 struct link *link_open(void)
 {
     struct link *link = calloc(1, sizeof *link);
-    if (link == NULL) {
-        return NULL;
+    if (link == nullptr) {
+        return nullptr;
     }
     link->mutex = (pthread_mutex_t)PTHREAD_MUTEX_INITIALIZER;
     link->wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     link->news = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     bool is_ready = link->wake >= 0 && link->news >= 0;
-    int error = is_ready ? pthread_create(&link->thread, NULL, link_run, link) : errno;
+    int error = is_ready ? pthread_create(&link->thread, nullptr, link_run, link) : errno;
     if (error == 0) {
         return link;
     }
     link_free(link);
     errno = error;
-    return NULL;
+    return nullptr;
 }
 
 void link_close(struct link *link)
 {
-    if (link == NULL) {
+    if (link == nullptr) {
         return;
     }
     (void)pthread_mutex_lock(&link->mutex);
     link->is_closing = true;
     (void)pthread_mutex_unlock(&link->mutex);
     (void)eventfd_write(link->wake, 1);
-    (void)pthread_join(link->thread, NULL);
+    (void)pthread_join(link->thread, nullptr);
     link_free(link);
 }
 
@@ -407,9 +407,9 @@ void link_stop(struct link *link)
 void link_configure(struct link *link, struct baton *client, const struct baton_result *failure)
 {
     baton_close(link->template);
-    link->template = client != NULL ? client_copy(client) : NULL;
+    link->template = client != nullptr ? client_copy(client) : nullptr;
     link->failure =
-        client == NULL ? *failure : (struct baton_result){.status = BATON_UNAVAILABLE, .text = "out of memory"};
+        client == nullptr ? *failure : (struct baton_result){.status = BATON_UNAVAILABLE, .text = "out of memory"};
     (void)pthread_mutex_lock(&link->mutex);
     baton_close(link->next_client);
     link->next_client = client;
@@ -422,7 +422,7 @@ void link_configure(struct link *link, struct baton *client, const struct baton_
 
 void link_ask(struct link *link, struct link_request *request)
 {
-    request->has_reply = link->template == NULL;
+    request->has_reply = link->template == nullptr;
     if (request->has_reply) {
         request->item.reply.result = link->failure;
         finish(link, request);
@@ -454,7 +454,7 @@ void link_flush(struct link *link, size_t room)
     (void)pthread_mutex_lock(&link->mutex);
     queue_move(&link->unflushed, &link->queued);
     link->room = room;
-    if (link->queued.first != NULL) {
+    if (link->queued.first != nullptr) {
         (void)eventfd_write(link->wake, 1);
     }
     (void)pthread_mutex_unlock(&link->mutex);
@@ -462,7 +462,7 @@ void link_flush(struct link *link, size_t room)
 
 void link_cancel(struct link *link, struct link_request *request)
 {
-    if (request->waiter != NULL) {
+    if (request->waiter != nullptr) {
         (void)eventfd_write(request->cancel, 1);
         return;
     }
@@ -484,13 +484,13 @@ struct link_request *link_take(struct link *link)
     eventfd_t count;
     (void)pthread_mutex_lock(&link->mutex);
     struct link_request *request = queue_pop(&link->done);
-    if (link->done.first == NULL) {
+    if (link->done.first == nullptr) {
         (void)eventfd_read(link->news, &count);
     }
-    link->room -= request != NULL && link->room > 0;
+    link->room -= request != nullptr && link->room > 0;
     (void)pthread_mutex_unlock(&link->mutex);
-    if (request != NULL && request->waiter != NULL) {
-        (void)pthread_join(request->thread, NULL);
+    if (request != nullptr && request->waiter != nullptr) {
+        (void)pthread_join(request->thread, nullptr);
         waiter_free(request);
     }
     return request;

@@ -25,7 +25,7 @@ enum {
 static void watch_clock(struct agent *agent)
 {
     const struct itimerspec never = {.it_value.tv_sec = (time_t)INT32_MAX * (sizeof(time_t) > 4 ? 100 : 1)};
-    (void)timerfd_settime(agent->clock, TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET, &never, NULL);
+    (void)timerfd_settime(agent->clock, TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET, &never, nullptr);
 }
 
 static void read_time(struct agent *agent)
@@ -37,7 +37,7 @@ static void read_time(struct agent *agent)
     if (set_ms > -STEP_LEAST_MS && set_ms < STEP_LEAST_MS) {
         return;
     }
-    log_event(&agent->log, LOG_INFO, "the clock was set", "by_s", LOG_NUMBER(set_ms / 1000), NULL);
+    log_event(&agent->log, LOG_INFO, "the clock was set", "by_s", LOG_NUMBER(set_ms / 1000), nullptr);
     if (set_ms < -STEP_FAR_MS ||
         set_ms > STEP_FAR_MS) { /* jobs can't be planned until the time zone tables cover the new time */
         zone_cache_refresh(&agent->config->zones, now.wall_ms / 1000);
@@ -83,9 +83,9 @@ static void read_signals(struct agent *agent)
 static void collect_tasks(struct agent *agent)
 {
     tasks_collect(agent->tasks);
-    for (const char *subject; (subject = tasks_take_hung(agent->tasks, agent->now.boot_ms)) != NULL;) {
+    for (const char *subject; (subject = tasks_take_hung(agent->tasks, agent->now.boot_ms)) != nullptr;) {
         log_event(&agent->log, LOG_WARNING, "file access hangs", "for", subject, "hint",
-                  "check this host's mounts and its directory service", NULL);
+                  "check this host's mounts and its directory service", nullptr);
     }
 }
 
@@ -93,7 +93,7 @@ static void collect_tasks(struct agent *agent)
 static int work(struct agent *agent)
 {
     uint64_t watch_ms = watch_work(agent);
-    if (task_result(agent->host_files.task) != NULL) { /* it may bring new rules for a time zone */
+    if (task_result(agent->host_files.task) != nullptr) { /* it may bring new rules for a time zone */
         visits_touch_all(&agent->visits);
     }
     uint64_t files_ms = host_files_work(&agent->host_files, agent->tasks, agent->config, &agent->now);
@@ -111,14 +111,14 @@ static int work(struct agent *agent)
     uint64_t due_ms = (agent->now.boot_ms + timeout_ms + TICK_MS - 1) / TICK_MS * TICK_MS;
     uint64_t now_ms = clock_boot_ms(); /* read again, since starting many jobs takes a while */
     timeout_ms = due_ms > now_ms ? due_ms - now_ms : 0;
-    int web_ms = agent->web != NULL ? web_run(agent->web) : -1;
+    int web_ms = agent->web != nullptr ? web_run(agent->web) : -1;
     return (int)(web_ms >= 0 ? MIN(timeout_ms, (uint64_t)web_ms) : timeout_ms);
 }
 
 void agent_loop(struct agent *agent)
 {
     watch_clock(agent);
-    for (int timeout_ms = 0; !agent->stops || !dispatch_is_idle(agent) || agent->hooks != NULL;) {
+    for (int timeout_ms = 0; !agent->stops || !dispatch_is_idle(agent) || agent->hooks != nullptr;) {
         struct pollfd fds[] = {
             {.fd = agent->clock, .events = POLLIN},
             {.fd = agent->signals, .events = POLLIN},
@@ -127,9 +127,9 @@ void agent_loop(struct agent *agent)
             {.fd = sync_fd(agent->sync), .events = POLLIN},
             {.fd = link_fd(agent->link), .events = POLLIN},
             {.fd = tasks_fd(agent->tasks), .events = POLLIN},
-            {.fd = agent->web != NULL ? web_fd(agent->web) : -1, .events = POLLIN},
+            {.fd = agent->web != nullptr ? web_fd(agent->web) : -1, .events = POLLIN},
         };
-        (void)poll(fds, sizeof fds / sizeof fds[0], timeout_ms);
+        (void)poll(fds, _Countof(fds), timeout_ms);
         if (fds[0].revents != 0) {
             watch_clock(agent);
         }

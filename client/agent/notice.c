@@ -10,7 +10,7 @@ enum { NOTICES_PER_TURN = 256 };
 
 static void handle_declared(struct agent *agent, struct job_state *job_state, const struct sync_notice *notice)
 {
-    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+    for (struct pending *pending = job_state->pendings; pending != nullptr; pending = pending->next) {
         if (pending->is_catch_up) {
             job_state->lacks_service = pending->was_refused = false;
         }
@@ -30,12 +30,12 @@ static void handle_declared(struct agent *agent, struct job_state *job_state, co
 
 static void handle_unavailable(struct agent *agent, const struct sync_notice *notice)
 {
-    log_event(&agent->log, LOG_DEBUG, "timetables not declared yet", "reason", notice->text, NULL);
+    log_event(&agent->log, LOG_DEBUG, "timetables not declared yet", "reason", notice->text, nullptr);
     struct outcome outage = {.skip = SKIP_UNAVAILABLE};
     result_clean(outage.text, sizeof outage.text, notice->text);
     memcpy(outage.endpoint_error, notice->endpoint_error, sizeof outage.endpoint_error);
     for (int i = 0; i < agent->job_state_count; i++) {
-        for (struct pending *pending = agent->job_states[i]->pendings; pending != NULL; pending = pending->next) {
+        for (struct pending *pending = agent->job_states[i]->pendings; pending != nullptr; pending = pending->next) {
             if (pending->is_catch_up) {
                 firing_record_refusal(agent, pending, &outage);
                 visits_touch(&agent->visits, pending->job_state->index);
@@ -84,14 +84,14 @@ static void handle_closed(struct agent *agent, struct job_state *job_state, cons
               : is_missed ? "firing missed"
                           : "firing failed",
               "schedule", notice->schedule, "occurrence", notice->occurrence, "reason", notice->reason, "holder",
-              notice->holder[0] != 0 ? notice->holder : NULL, "count",
-              notice->count > 1 ? LOG_NUMBER(notice->count) : NULL, "hint",
-              strcmp(notice->reason, "frozen") == 0 ? "baton resume ends a pause" : NULL, NULL);
+              notice->holder[0] != 0 ? notice->holder : nullptr, "count",
+              notice->count > 1 ? LOG_NUMBER(notice->count) : nullptr, "hint",
+              strcmp(notice->reason, "frozen") == 0 ? "baton resume ends a pause" : nullptr, nullptr);
     /* This host's window may end later than the service's, as after an edit of `window` or `cron`. Status now advises a
      * rerun, so a late start would run the job twice. The process of a planned firing may still be reporting a result,
      * and is left alone. */
     struct pending *pending = job_state_find(job_state, notice->occurrence);
-    if (pending != NULL && (pending->is_trigger || pending->child.pid == 0)) {
+    if (pending != nullptr && (pending->is_trigger || pending->child.pid == 0)) {
         pending_cancel(pending, "the service closed it");
     }
 }
@@ -99,12 +99,12 @@ static void handle_closed(struct agent *agent, struct job_state *job_state, cons
 static void handle_notice(struct agent *agent, const struct sync_notice *notice)
 {
     struct job_state *job_state = agent_find_job_state(agent, notice->schedule);
-    if (job_state != NULL) {
+    if (job_state != nullptr) {
         visits_touch(&agent->visits, job_state->index);
     }
     if (notice->kind == SYNC_WARNING || notice->kind == SYNC_INFO) {
         log_event(&agent->log, notice->kind == SYNC_INFO ? LOG_INFO : LOG_WARNING, notice->message, "schedule",
-                  result_nonempty(notice->schedule), "reason", result_nonempty(notice->text), NULL);
+                  result_nonempty(notice->schedule), "reason", result_nonempty(notice->text), nullptr);
     } else if (notice->kind == SYNC_UNAVAILABLE) {
         handle_unavailable(agent, notice);
     } else if (notice->kind == SYNC_CLOCK) {
@@ -114,11 +114,11 @@ static void handle_notice(struct agent *agent, const struct sync_notice *notice)
     } else if (notice->kind == SYNC_TURN && !agent->stops) {
         agent_resume_turn(agent, notice->text);
     } else if (notice->kind == SYNC_RESTORED) {
-        log_event(&agent->log, LOG_INFO, "the service was restored, declaring timetables again", NULL);
+        log_event(&agent->log, LOG_INFO, "the service was restored, declaring timetables again", nullptr);
         for (int i = 0; i < agent->job_state_count; i++) {
             memset(agent->job_states[i]->triggers, 0, sizeof agent->job_states[i]->triggers);
         }
-    } else if (job_state == NULL || job_state->job == NULL) {
+    } else if (job_state == nullptr || job_state->job == nullptr) {
         return;
     } else if (notice->kind == SYNC_DECLARED) {
         handle_declared(agent, job_state, notice);

@@ -54,12 +54,12 @@ static bool check_files(const struct config_job *job, const struct user *user, c
                         char why[PROGRAM_WHY_BYTES])
 {
     struct stat file;
-    if (job->spec.directory != NULL && !job->is_directory_optional &&
+    if (job->spec.directory != nullptr && !job->is_directory_optional &&
         (stat(job->spec.directory, &file) != 0 || !S_ISDIR(file.st_mode))) {
         (void)snprintf(why, PROGRAM_WHY_BYTES, "there is no such directory as \"%.200s\"", job->spec.directory);
         return false;
     }
-    if (job->spec.reboot_if != NULL && !reboot_can_store(why)) {
+    if (job->spec.reboot_if != nullptr && !reboot_can_store(why)) {
         return false;
     }
     const struct program program = program_with_variables(job, file_variables);
@@ -76,26 +76,26 @@ static void check_jobs(void *data)
 {
     struct inspection *inspection = data;
     const struct config *config = inspection->config;
-    struct user *user = NULL;
+    struct user *user = nullptr;
     struct environment_file file = {0};
     bool is_file_read = false;
     for (int i = 0; i < config->job_count; i++) {
         const struct config_job *job = &config->jobs[i];
         char why[PROGRAM_WHY_BYTES];
-        if (user == NULL || !text_is_same(job->spec.user, job[-1].spec.user)) {
+        if (user == nullptr || !text_is_same(job->spec.user, job[-1].spec.user)) {
             user_close(user);
-            user = job->spec.user != NULL ? user_open(job->spec.user, why, sizeof why) : NULL;
+            user = job->spec.user != nullptr ? user_open(job->spec.user, why, sizeof why) : nullptr;
         }
         if (i == 0 || !share_environment_file(job, job - 1)) {
             is_file_read = environment_file_read(&file, job->spec.environment_file, config_job_owner(job), user);
         }
         if (!is_file_read || !config_job_accepts_file(job, &file)) {
             (void)json_object_set_new(inspection->found, job->schedule, message_of(file.message));
-        } else if ((job->spec.user != NULL && user == NULL) ||
+        } else if ((job->spec.user != nullptr && user == nullptr) ||
                    (job->checks_expiry && user_has_expired(user, why, sizeof why)) ||
                    !check_files(job, user, &file.variables, why)) {
             (void)json_object_set_new(inspection->found, job->schedule, message_of(why));
-        } else if (job->problem == NULL) {
+        } else if (job->problem == nullptr) {
             json_t *warnings = commands_find_warnings(config, job, user);
             if (json_array_size(warnings) > 0) {
                 (void)json_object_set(inspection->warnings, job->schedule, warnings);
@@ -112,8 +112,8 @@ static void check_jobs(void *data)
 struct obstacles *obstacles_open(void)
 {
     struct obstacles *obstacles = calloc(1, sizeof *obstacles);
-    if (obstacles == NULL) {
-        return NULL;
+    if (obstacles == nullptr) {
+        return nullptr;
     }
     obstacles->failed = json_object();
     return obstacles;
@@ -130,7 +130,7 @@ static void inspection_free(void *data)
 
 void obstacles_close(struct obstacles *obstacles)
 {
-    if (obstacles == NULL) {
+    if (obstacles == nullptr) {
         return;
     }
     task_close(&obstacles->task);
@@ -157,7 +157,7 @@ static void list_add_id(const char *id, const char *message, json_t *list)
  * heartbeat's list of jobs, since the service accepts messages only about listed jobs. */
 static void list_add(const struct agent *agent, int job_index, const char *message, json_t *list)
 {
-    if (message != NULL && !agent->job_states[job_index]->is_unlisted) {
+    if (message != nullptr && !agent->job_states[job_index]->is_unlisted) {
         list_add_id(agent->config->jobs[job_index].schedule, message, list);
     }
 }
@@ -170,9 +170,9 @@ static void list_append(const struct agent *agent, bool wants_errors, json_t *li
         const struct config_job *job = &agent->config->jobs[i];
         if (wants_errors) {
             list_add(agent, i, job->problem, list);
-        } else if (job->problem == NULL) {
+        } else if (job->problem == nullptr) {
             const json_t *found = json_object_get(agent->obstacles->found, job->schedule);
-            found = found != NULL ? found : json_object_get(agent->obstacles->failed, job->schedule);
+            found = found != nullptr ? found : json_object_get(agent->obstacles->failed, job->schedule);
             list_add(agent, i, json_string_value(found), list);
         }
     }
@@ -197,7 +197,7 @@ json_t *obstacles_report(const struct agent *agent)
     list_append(agent, true, list);
     list_append(agent, false, list);
     json_t *kept = agent->kept_jobs;
-    for (void *at = json_object_iter(kept); at != NULL; at = json_object_iter_next(kept, at)) {
+    for (void *at = json_object_iter(kept); at != nullptr; at = json_object_iter_next(kept, at)) {
         list_add_id(json_object_iter_key(at), result_string(json_object_iter_value(at), "problem"), list);
     }
     return json_pack("{s:o, s:o}", "cannot_start", list, "warnings", warnings_list(agent));
@@ -226,8 +226,8 @@ static void apply_result(struct agent *agent, const struct inspection *inspectio
     struct obstacles *obstacles = agent->obstacles;
     for (int i = 0; i < agent->config->job_count; i++) {
         const char *schedule = agent->config->jobs[i].schedule;
-        agent_find_job_state(agent, schedule)->cannot_start = json_object_get(inspection->found, schedule) != NULL;
-        if (json_object_get(obstacles->found, schedule) != NULL) {
+        agent_find_job_state(agent, schedule)->cannot_start = json_object_get(inspection->found, schedule) != nullptr;
+        if (json_object_get(obstacles->found, schedule) != nullptr) {
             (void)json_object_del(obstacles->failed, schedule);
         }
     }
@@ -244,20 +244,20 @@ uint64_t obstacles_work(struct agent *agent)
     struct obstacles *obstacles = agent->obstacles;
     uint64_t now_ms = agent->now.boot_ms;
     struct inspection *inspection = task_result(obstacles->task);
-    if (inspection != NULL) {
+    if (inspection != nullptr) {
         if (inspection->config == agent->config) {
             apply_result(agent, inspection);
         }
         task_close(&obstacles->task);
     }
-    if (obstacles->task == NULL && now_ms >= obstacles->due_ms) {
+    if (obstacles->task == nullptr && now_ms >= obstacles->due_ms) {
         obstacles->due_ms = now_ms + CHECK_MS + (uint64_t)agent->config->job_count * CHECK_PER_JOB_MS;
         inspection = malloc(sizeof *inspection);
-        if (inspection != NULL) {
+        if (inspection != nullptr) {
             *inspection = (struct inspection){config_retain(agent->config), json_object(), json_object()};
         }
         obstacles->task = task_start(agent->tasks, (struct task_work){"the users, directories and programs of the jobs",
                                                                       check_jobs, inspection_free, inspection});
     }
-    return obstacles->task != NULL ? UINT64_MAX : obstacles->due_ms - now_ms;
+    return obstacles->task != nullptr ? UINT64_MAX : obstacles->due_ms - now_ms;
 }

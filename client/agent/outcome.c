@@ -78,7 +78,7 @@ static enum outcome_skip skip_of_refusal(const struct baton_result *result)
                      {"reboot", SKIP_HOSTS_BUSY},
                      {"dependency", SKIP_DEPENDENCY},
                      {"parent_skipped", SKIP_SKIPPED}};
-    for (size_t i = 0; i < sizeof obstacles / sizeof obstacles[0]; i++) {
+    for (size_t i = 0; i < _Countof(obstacles); i++) {
         if (strcmp(result->blocked_by, obstacles[i].blocked_by) == 0) {
             return obstacles[i].skip;
         }

@@ -13,7 +13,7 @@ enum { SECOND_MS = 1000, ASKING_MS = 2000 };
 uint64_t pending_patience_ms(const struct config_job *job)
 {
     const struct spec *spec = &job->spec;
-    uint64_t checks_ms = spec->only_if != NULL && spec->skip_if != NULL ? (uint64_t)CHECK_LIMIT_S * SECOND_MS : 0;
+    uint64_t checks_ms = spec->only_if != nullptr && spec->skip_if != nullptr ? (uint64_t)CHECK_LIMIT_S * SECOND_MS : 0;
     return spec->jitter_ms + spec->wait_ms + checks_ms;
 }
 
@@ -29,7 +29,7 @@ struct firing_rules pending_rules(const struct config_job *job)
         .has_constraints = spec_has_constraints(spec),
         .has_checks = spec_has_checks(spec),
         .has_stage = spec_has_stage(spec),
-        .reports_stage = spec->stage != NULL,
+        .reports_stage = spec->stage != nullptr,
         .skips_overlap = spec_skips_overlap(spec),
         .attempts = spec->attempts,
         .retry_delay_ms = spec->retry_delay_ms,
@@ -71,7 +71,7 @@ int64_t pending_start_within_ms(const struct pending *pending, const struct conf
 
 void pending_cancel(struct pending *pending, const char *reason)
 {
-    pending->cancelled_by = pending->cancelled_by != NULL ? pending->cancelled_by : reason;
+    pending->cancelled_by = pending->cancelled_by != nullptr ? pending->cancelled_by : reason;
 }
 
 bool pending_is_running(const struct pending *pending)
@@ -95,10 +95,10 @@ bool pending_is_given_up(const struct pending *pending)
          * still waits for this host, so the firing does not count as given up. */
         bool is_awaited = pending->firing.rules.is_participant &&
                           (pending->refusal.skip == SKIP_DENIED || pending->refusal.skip == SKIP_INVALID);
-        return outcome_is_dropped(&pending->refusal) && !is_awaited && pending->cancelled_by == NULL;
+        return outcome_is_dropped(&pending->refusal) && !is_awaited && pending->cancelled_by == nullptr;
     }
     return attempt->has_run &&
-           (attempt->run == RUN_REVOKED || (attempt->run == RUN_ABANDONED && pending->cancelled_by == NULL));
+           (attempt->run == RUN_REVOKED || (attempt->run == RUN_ABANDONED && pending->cancelled_by == nullptr));
 }
 
 /* Whether the firing is part of its job's *backlog*: the firings of the timetable that wait within an explicit
@@ -106,7 +106,7 @@ bool pending_is_given_up(const struct pending *pending)
  * with a parent job, a check or a `limit`. The next firing may pass that condition, and must not be held up. */
 static bool is_in_backlog(const struct pending *pending)
 {
-    return pending->firing.rules.has_window && !pending->is_trigger && pending->cancelled_by == NULL &&
+    return pending->firing.rules.has_window && !pending->is_trigger && pending->cancelled_by == nullptr &&
            !(pending->was_refused && pending->refusal.is_conditional);
 }
 
@@ -114,19 +114,19 @@ struct pending *pending_predecessor(const struct pending *pending, const struct 
 {
     for (struct pending *older = pending->job_state->pendings; older != pending; older = older->next) {
         if (is_in_backlog(older) && older->firing.is_blocked && firing_left_ms(&older->firing, now->wall_ms) > 0) {
-            return is_in_backlog(pending) ? older : NULL;
+            return is_in_backlog(pending) ? older : nullptr;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static struct firing_host host_of(const struct pending *pending, const struct moment *now)
 {
     return (struct firing_host){.now = *now,
-                                .is_cancelled = pending->cancelled_by != NULL,
+                                .is_cancelled = pending->cancelled_by != nullptr,
                                 .is_held = pending->is_catch_up ||
                                            (pending->could_not_start && pending->job_state->cannot_start),
-                                .is_behind = pending_predecessor(pending, now) != NULL,
+                                .is_behind = pending_predecessor(pending, now) != nullptr,
                                 .slot = pending->slot};
 }
 
@@ -152,9 +152,9 @@ void pending_drop_key(struct pending *pending)
 {
     config_close(pending->config);
     json_decref(pending->request.item.body);
-    pending->config = NULL;
-    pending->job = NULL;
-    pending->request.item.body = NULL;
+    pending->config = nullptr;
+    pending->job = nullptr;
+    pending->request.item.body = nullptr;
 }
 
 /* Returns the delay before this host's first request for the firing. With a purely random delay, a host whose clock is
@@ -172,7 +172,7 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
         /* If the hosts of a rolling job take turns, they all draw the same jitter, and only a small spread differs.
          * Their requests must arrive together, because the service waits only a few seconds for the host whose turn is
          * next. */
-        bool takes_turns = job->spec.constraints.parallel != BATON_PARALLEL_ALL || job->spec.constraints.group != NULL;
+        bool takes_turns = job->spec.constraints.parallel != BATON_PARALLEL_ALL || job->spec.constraints.group != nullptr;
         return firing_times_draw_ms(takes_turns ? "" : holder, job->spec.id, firing->name,
                                     MAX(jitter_ms, spread_ms) - spread_ms) +
                firing_times_draw_ms(holder, job->schedule, firing->name, spread_ms);

@@ -21,7 +21,7 @@ static bool has_prefix(const char *text, const char *prefix)
  * run` would read the other BATON_ variables as its own options. */
 void words_inherit(struct words *words, bool has_token)
 {
-    for (char **at = environ; at != NULL && *at != NULL; at++) {
+    for (char **at = environ; at != nullptr && *at != nullptr; at++) {
         if (!has_prefix(*at, "BATON_") || has_prefix(*at, "BATON_ENDPOINT=") || has_prefix(*at, "BATON_CA_FILE=") ||
             has_prefix(*at, "BATON_TIMEOUT=") || has_prefix(*at, CLIENT_FILE_VARIABLE "=") ||
             (has_token && has_prefix(*at, "BATON_TOKEN_FILE="))) {
@@ -48,7 +48,7 @@ static bool arrange_files(const struct process *process)
     static const int kept[PROCESS_FDS] = {PROCESS_FIRST_FD, PROCESS_FIRST_FD + 1};
     int input = process->input_fd > STDERR_FILENO ? process->input_fd : open("/dev/null", O_RDONLY);
     bool is_arranged = input >= 0 && dup2(input, STDIN_FILENO) >= 0;
-    for (int i = 0; is_arranged && process->output_fds != NULL && i < 2; i++) {
+    for (int i = 0; is_arranged && process->output_fds != nullptr && i < 2; i++) {
         is_arranged = dup2(process->output_fds[i], STDOUT_FILENO + i) >= 0;
     }
     for (int i = 0; is_arranged && i < process->fd_count; i++) {
@@ -68,15 +68,15 @@ static volatile struct failure {
 
 static bool map_failures(void)
 {
-    if (failures == NULL) {
+    if (failures == nullptr) {
         void *memory =
-            mmap(NULL, FAILURES * sizeof *failures, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-        failures = memory != MAP_FAILED ? memory : NULL;
+            mmap(nullptr, FAILURES * sizeof *failures, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        failures = memory != MAP_FAILED ? memory : nullptr;
     }
-    return failures != NULL;
+    return failures != nullptr;
 }
 
-static _Noreturn void fail(void)
+[[noreturn]] static void fail(void)
 {
     failures[getpid() % FAILURES] = (struct failure){getpid(), errno};
     _exit(errno == ENOENT ? PROCESS_NOT_FOUND : PROCESS_NOT_EXECUTABLE);
@@ -84,7 +84,7 @@ static _Noreturn void fail(void)
 
 int process_take_error(pid_t pid)
 {
-    if (failures == NULL || failures[pid % FAILURES].pid != pid) {
+    if (failures == nullptr || failures[pid % FAILURES].pid != pid) {
         return 0;
     }
     failures[pid % FAILURES].pid = 0;
@@ -100,18 +100,18 @@ static void prepare(const struct process *process)
     for (int i = 1; i < NSIG; i++) {
         (void)signal(i, SIG_DFL);
     }
-    if (!arrange_files(process) || (process->user != NULL && !user_become(process->user)) ||
-        (process->directory != NULL && chdir(process->directory) != 0 && chdir("/") != 0)) {
+    if (!arrange_files(process) || (process->user != nullptr && !user_become(process->user)) ||
+        (process->directory != nullptr && chdir(process->directory) != 0 && chdir("/") != 0)) {
         fail();
     }
     (void)sigemptyset(&none);
-    (void)sigprocmask(SIG_SETMASK, &none, NULL);
+    (void)sigprocmask(SIG_SETMASK, &none, nullptr);
 }
 
 static char **environment_of(const struct process *process)
 {
-    static char *nothing[] = {NULL};
-    return process->environment->list != NULL ? process->environment->list : nothing;
+    static char *nothing[] = {nullptr};
+    return process->environment->list != nullptr ? process->environment->list : nothing;
 }
 
 static pid_t start_program(const struct process *process)
@@ -148,7 +148,7 @@ pid_t process_start(const struct process *process)
         errno = ENOMEM;
         return -1;
     }
-    pid_t pid = process->program != NULL ? start_program(process) : start_own_program(process);
+    pid_t pid = process->program != nullptr ? start_program(process) : start_own_program(process);
     if (pid > 0) {
         (void)setpgid(pid, pid); /* the child does the same, since either process may run first */
     }

@@ -35,11 +35,11 @@ void agent_free_job_states(struct agent *agent)
 static struct job_state *job_state_new(struct agent *agent, const char *schedule)
 {
     struct job_state *job_state = calloc(1, sizeof *job_state);
-    if (job_state != NULL && ((job_state->schedule = strdup(schedule)) == NULL ||
-                              tsearch(job_state, &agent->job_index, job_state_compare) == NULL)) {
+    if (job_state != nullptr && ((job_state->schedule = strdup(schedule)) == nullptr ||
+                              tsearch(job_state, &agent->job_index, job_state_compare) == nullptr)) {
         free(job_state->schedule);
         free(job_state);
-        return NULL;
+        return nullptr;
     }
     return job_state;
 }
@@ -47,17 +47,17 @@ static struct job_state *job_state_new(struct agent *agent, const char *schedule
 struct job_state *agent_get_job_state(struct agent *agent, const char *schedule)
 {
     struct job_state *job_state = agent_find_job_state(agent, schedule);
-    if (job_state != NULL) {
+    if (job_state != nullptr) {
         return job_state;
     }
     struct job_state **job_states =
         realloc((void *)agent->job_states, ((size_t)agent->job_state_count + 1) * sizeof(struct job_state *));
-    if (job_states == NULL) {
-        return NULL;
+    if (job_states == nullptr) {
+        return nullptr;
     }
     agent->job_states = job_states;
     job_state = job_state_new(agent, schedule);
-    if (job_state != NULL) {
+    if (job_state != nullptr) {
         job_state->index = agent->job_state_count;
         job_states[agent->job_state_count++] = job_state;
     }
@@ -70,18 +70,18 @@ static struct job_state **job_states_gather(struct agent *agent, const struct co
 {
     struct job_state **job_states =
         calloc((size_t)config->job_count + (size_t)agent->job_state_count + 1, sizeof(struct job_state *));
-    for (int i = 0; job_states != NULL && i < config->job_count; i++) {
+    for (int i = 0; job_states != nullptr && i < config->job_count; i++) {
         struct job_state *old = agent_find_job_state(agent, config->jobs[i].schedule);
-        job_states[i] = old != NULL ? old : job_state_new(agent, config->jobs[i].schedule);
-        if (job_states[i] == NULL) {
+        job_states[i] = old != nullptr ? old : job_state_new(agent, config->jobs[i].schedule);
+        if (job_states[i] == nullptr) {
             for (int j = 0; j < i; j++) {
                 /* Free only the states that were just created. An older state always has a job or a pending firing. */
-                if (job_states[j]->job == NULL && job_states[j]->pendings == NULL) {
+                if (job_states[j]->job == nullptr && job_states[j]->pendings == nullptr) {
                     job_state_free(agent, job_states[j]);
                 }
             }
             free((void *)job_states);
-            return NULL;
+            return nullptr;
         }
     }
     return job_states;
@@ -99,7 +99,7 @@ static bool has_same_timetable(const struct config_job *a, const struct config_j
  * name). At startup the ids come from the state file, and the result is NULL if that file could not be read. */
 static json_t *previous_ids(const struct agent *agent)
 {
-    if (agent->config == NULL) {
+    if (agent->config == nullptr) {
         return sync_saved_ids(agent->sync);
     }
     json_t *ids = json_object();
@@ -107,7 +107,7 @@ static json_t *previous_ids(const struct agent *agent)
         (void)json_object_set_new(ids, agent->job_states[i]->schedule, json_integer(agent->job_states[i]->since_s));
     }
     json_t *kept = agent->kept_jobs;
-    for (void *at = json_object_iter(kept); at != NULL; at = json_object_iter_next(kept, at)) {
+    for (void *at = json_object_iter(kept); at != nullptr; at = json_object_iter_next(kept, at)) {
         (void)json_object_set(ids, json_object_iter_key(at), json_object_get(json_object_iter_value(at), "since_s"));
     }
     return ids;
@@ -117,7 +117,7 @@ static bool has_lost_id(const json_t *previous, const struct config *config)
 {
     size_t kept = 0;
     for (int i = 0; i < config->job_count; i++) {
-        kept += json_object_get(previous, config->jobs[i].schedule) != NULL;
+        kept += json_object_get(previous, config->jobs[i].schedule) != nullptr;
     }
     return kept < json_object_size(previous);
 }
@@ -130,8 +130,8 @@ static int64_t since_s(const struct agent *agent, const struct config_job *job, 
 {
     int64_t now_s = agent->now.wall_ms / 1000;
     const json_t *saved = json_object_get(previous, job->schedule);
-    if (saved == NULL) {
-        return previous != NULL && (job->is_crontab_line || may_be_renamed) ? now_s : 0;
+    if (saved == nullptr) {
+        return previous != nullptr && (job->is_crontab_line || may_be_renamed) ? now_s : 0;
     }
     return json_integer_value(saved) < now_s ? json_integer_value(saved)
                                              : now_s; /* the clock may have been far ahead when the value was saved */
@@ -140,10 +140,10 @@ static int64_t since_s(const struct agent *agent, const struct config_job *job, 
 static void remove_job(struct job_state *job_state)
 {
     config_close(job_state->former);
-    job_state->former = NULL;
-    job_state->job = NULL;
-    job_state->holder = NULL;
-    job_state->outlives_timetable = job_state->outlives_timetable || job_state->pendings != NULL;
+    job_state->former = nullptr;
+    job_state->job = nullptr;
+    job_state->holder = nullptr;
+    job_state->outlives_timetable = job_state->outlives_timetable || job_state->pendings != nullptr;
 }
 
 static bool has_same_service(const struct config *a, const struct config *b)
@@ -158,10 +158,10 @@ static void retire_or_remove(const struct agent *agent, struct job_state *job_st
                              bool may_be_edited)
 {
     struct config *own = agent_config_of(agent, job_state);
-    if (job_state->job == NULL || (job_state->former == NULL && !may_be_edited) || !has_same_service(own, config) ||
+    if (job_state->job == nullptr || (job_state->former == nullptr && !may_be_edited) || !has_same_service(own, config) ||
         job_state_retirement_ms(job_state, &agent->now) == 0) {
         remove_job(job_state);
-    } else if (job_state->former == NULL) {
+    } else if (job_state->former == nullptr) {
         job_state->former = config_retain(own);
         job_state->has_next = false;
     }
@@ -172,7 +172,7 @@ void agent_end_retirements(struct agent *agent)
     bool has_removed = false;
     for (int i = agent->config->job_count; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];
-        if (job_state->former != NULL && job_state_retirement_ms(job_state, &agent->now) == 0) {
+        if (job_state->former != nullptr && job_state_retirement_ms(job_state, &agent->now) == 0) {
             remove_job(job_state);
             has_removed = true;
         }
@@ -190,11 +190,11 @@ static void follow_switch(const struct agent *agent, struct job_state *job_state
     const struct config_job *job = job_state->job;
     char participant[2 * BATON_NAME_MAX + 2];
     (void)snprintf(participant, sizeof participant, "%s@%s", job->spec.id,
-                   agent->config != NULL ? agent->config->holder : job_state->holder);
-    const char *other = json_object_get(previous, job->spec.id) != NULL ? job->spec.id : participant;
+                   agent->config != nullptr ? agent->config->holder : job_state->holder);
+    const char *other = json_object_get(previous, job->spec.id) != nullptr ? job->spec.id : participant;
     struct job_state *old = agent_find_job_state(agent, other);
-    bool is_still_configured = old != NULL && old->holder == job_state->holder;
-    if (json_object_get(previous, other) != NULL && !is_still_configured) {
+    bool is_still_configured = old != nullptr && old->holder == job_state->holder;
+    if (json_object_get(previous, other) != nullptr && !is_still_configured) {
         job_state_switch(job_state, old, &agent->now);
     }
 }
@@ -203,22 +203,22 @@ static void follow_switch(const struct agent *agent, struct job_state *job_state
 static void give_job(const struct agent *agent, struct job_state *job_state, const struct config *config,
                      const struct config_job *job, int64_t new_since_s)
 {
-    if (job_state->former != NULL) {
+    if (job_state->former != nullptr) {
         remove_job(job_state);
     }
     const struct config_job *old = job_state->job;
     job_state->job = job;
     job_state->holder = config->holder;
     job_state->is_declared = false;
-    if (old == NULL) {
+    if (old == nullptr) {
         job_state->since_s = new_since_s;
         job_state_begin(job_state, &agent->now);
     } else if (!has_same_timetable(old, job)) {
         job_state_plan(job_state, &agent->now);
     }
-    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+    for (struct pending *pending = job_state->pendings; pending != nullptr; pending = pending->next) {
         pending_apply_job(pending, job);
-        if (old != NULL && !spec_is_same(&old->spec, &job->spec, KEY_IN_CONDITION) && pending->child.pid == 0) {
+        if (old != nullptr && !spec_is_same(&old->spec, &job->spec, KEY_IN_CONDITION) && pending->child.pid == 0) {
             pending_tell(pending, FIRING_EDITED, &agent->now);
         }
     }
@@ -232,13 +232,13 @@ static bool give_jobs(const struct agent *agent, struct job_state **job_states, 
     bool may_be_renamed = has_lost_id(previous, config);
     bool may_have_edits = false;
     for (int i = 0; i < config->job_count; i++) {
-        bool is_new = job_states[i]->job == NULL || job_states[i]->former != NULL;
+        bool is_new = job_states[i]->job == nullptr || job_states[i]->former != nullptr;
         may_have_edits = may_have_edits || (is_new && config->jobs[i].is_crontab_line);
         give_job(agent, job_states[i], config, &config->jobs[i],
                  since_s(agent, &config->jobs[i], previous, may_be_renamed));
     }
     for (int i = 0; i < config->job_count; i++) {
-        if (json_object_get(previous, job_states[i]->schedule) == NULL) {
+        if (json_object_get(previous, job_states[i]->schedule) == nullptr) {
             follow_switch(agent, job_states[i], previous);
         }
     }
@@ -248,11 +248,11 @@ static bool give_jobs(const struct agent *agent, struct job_state **job_states, 
 
 static void log_error(struct agent *agent, const struct config_error *error)
 {
-    bool has_old_text = error->file->text != NULL && text_is_same(error->message, error->file->error);
+    bool has_old_text = error->file->text != nullptr && text_is_same(error->message, error->file->error);
     (void)snprintf(agent->refused, sizeof agent->refused, "%s", error->problem);
     log_event(&agent->log, LOG_ERROR,
               has_old_text ? "configuration rejected, keeping the previous one" : "jobs not loaded", "reason",
-              error->message, NULL);
+              error->message, nullptr);
 }
 
 static void log_errors(struct agent *agent)
@@ -262,7 +262,7 @@ static void log_errors(struct agent *agent)
     memcpy(agent->rejection, agent->adopted.stale, sizeof agent->rejection);
     for (int i = 0; i < config->job_count; i++) {
         const struct config_job *job = &config->jobs[i];
-        if (job->error != NULL) {
+        if (job->error != nullptr) {
             log_error(agent, &(struct config_error){job->file, .problem = job->problem, .message = job->error});
         }
     }
@@ -276,7 +276,7 @@ static json_t *keeps_render(const struct agent *agent)
     json_t *keeps = json_object();
     for (int i = 0; i < agent->job_state_count; i++) {
         const struct job_state *job_state = agent->job_states[i];
-        bool is_kept = job_state->job == NULL || job_state->job->spec.keep_output > 0;
+        bool is_kept = job_state->job == nullptr || job_state->job->spec.keep_output > 0;
         (void)json_object_set_new(keeps, job_state->schedule, json_boolean(is_kept));
     }
     return keeps;
@@ -293,7 +293,7 @@ static void tend_archive(struct agent *agent)
         if (agent->config->jobs[i].spec.keep_output > 0) {
             log_event(&agent->log, LOG_WARNING, "configuration warning", "reason",
                       "keep_output has no effect without STATE_DIRECTORY: set it to the absolute path of a directory",
-                      NULL);
+                      nullptr);
             return;
         }
     }
@@ -305,7 +305,7 @@ static void stamp_new_files(struct watch *watch, const struct config_files *file
 {
     for (int i = 0; i < files->count; i++) {
         const struct config_file *file = &files->list[i];
-        if (file->stamp != NULL && json_object_get(watch->stamps, file->path) == NULL) {
+        if (file->stamp != nullptr && json_object_get(watch->stamps, file->path) == nullptr) {
             (void)json_object_set_new_nocheck(watch->stamps, file->path, json_string(file->stamp));
         }
     }
@@ -315,11 +315,11 @@ static void stamp_new_files(struct watch *watch, const struct config_files *file
  * if the holder has changed, since the host had no jobs under its new name. */
 static json_t *former_jobs(const struct agent *agent, const char *holder)
 {
-    if (agent->config == NULL) {
+    if (agent->config == nullptr) {
         return sync_saved_jobs(agent->sync, holder);
     }
     if (strcmp(agent->config->holder, holder) != 0) {
-        return NULL;
+        return nullptr;
     }
     json_t *jobs = json_deep_copy(agent->kept_jobs);
     for (int i = 0; i < agent->config->job_count; i++) {
@@ -333,7 +333,7 @@ static json_t *former_jobs(const struct agent *agent, const char *holder)
 
 static void keep_unloaded_jobs(struct agent *agent, const struct config *config)
 {
-    json_t *former = config->error_count > 0 ? former_jobs(agent, config->holder) : NULL;
+    json_t *former = config->error_count > 0 ? former_jobs(agent, config->holder) : nullptr;
     json_decref(agent->kept_jobs);
     agent->kept_jobs = file_errors_keep_jobs(config, former);
     json_decref(former);
@@ -343,8 +343,8 @@ bool agent_take_config(struct agent *agent, struct config *config)
 {
     struct visits visits;
     struct job_state **job_states =
-        visits_open(&visits, config->job_count, &agent->now) ? job_states_gather(agent, config) : NULL;
-    if (job_states == NULL) {
+        visits_open(&visits, config->job_count, &agent->now) ? job_states_gather(agent, config) : nullptr;
+    if (job_states == nullptr) {
         visits_close(&visits);
         return false;
     }
@@ -375,14 +375,14 @@ bool agent_take_config(struct agent *agent, struct config *config)
     agent->log.is_json = config->logs_json;
     log_errors(agent);
     tend_archive(agent);
-    if (config->awaited != NULL) {
-        log_event(&agent->log, LOG_ERROR, "waiting for a file", "reason", config->awaited, NULL);
+    if (config->awaited != nullptr) {
+        log_event(&agent->log, LOG_ERROR, "waiting for a file", "reason", config->awaited, nullptr);
     }
     for (int i = 0; i < config->warning_count; i++) {
-        log_event(&agent->log, LOG_WARNING, "configuration warning", "reason", config->warnings[i], NULL);
+        log_event(&agent->log, LOG_WARNING, "configuration warning", "reason", config->warnings[i], nullptr);
     }
     for (int i = 0; i < agent->job_state_count; i++) {
-        for (struct pending *pending = agent->job_states[i]->pendings; pending != NULL; pending = pending->next) {
+        for (struct pending *pending = agent->job_states[i]->pendings; pending != nullptr; pending = pending->next) {
             request_compare(agent, pending);
         }
     }
@@ -399,7 +399,7 @@ void agent_forget_job_states(struct agent *agent)
     int kept = agent->config->job_count;
     for (int i = kept; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];
-        if (job_state->job == NULL && job_state->pendings == NULL) {
+        if (job_state->job == nullptr && job_state->pendings == nullptr) {
             if (job_state->outlives_timetable) {
                 sync_reconcile(agent->sync, job_state->schedule);
             }
@@ -415,14 +415,14 @@ bool agent_open_web(struct agent *agent, const char *listen_before, char *why, s
 {
     const char *wanted = agent->config->listen;
     struct web_address address;
-    if (wanted != NULL && listen_before != NULL && strcmp(wanted, listen_before) == 0 && agent->web != NULL) {
+    if (wanted != nullptr && listen_before != nullptr && strcmp(wanted, listen_before) == 0 && agent->web != nullptr) {
         return true;
     }
     web_close(agent->web);
-    agent->web = NULL;
-    if (wanted != NULL && web_parse(wanted, &address)) {
+    agent->web = nullptr;
+    if (wanted != nullptr && web_parse(wanted, &address)) {
         agent->web = web_open(&address, report_answer, agent);
-        if (agent->web == NULL) {
+        if (agent->web == nullptr) {
             (void)snprintf(why, why_size, "listen: can't listen on %.100s: %s", wanted, strerror(errno));
             return false;
         }
@@ -433,29 +433,29 @@ bool agent_open_web(struct agent *agent, const char *listen_before, char *why, s
 void agent_reload(struct agent *agent, struct load *load)
 {
     char *why = load->why;
-    char *listen_before = agent->config->listen != NULL ? strdup(agent->config->listen) : NULL;
+    char *listen_before = agent->config->listen != nullptr ? strdup(agent->config->listen) : nullptr;
     struct config *config = load_take_config(load);
     /* Reject the reload if it changes `token_file` or `ca_file`, and one of the two files is missing or empty. That is
      * probably a typo, which would stop jobs that work so far. */
-    bool is_typo = config != NULL && config->awaited != NULL &&
+    bool is_typo = config != nullptr && config->awaited != nullptr &&
                    !(text_is_same(config->token_file, agent->config->token_file) &&
                      text_is_same(config->ca_file, agent->config->ca_file));
-    if (config != NULL && (is_typo || !agent_take_config(agent, config))) {
+    if (config != nullptr && (is_typo || !agent_take_config(agent, config))) {
         (void)snprintf(why, sizeof load->why, "%s", is_typo ? config->awaited : "out of memory");
         (void)snprintf(load->verdict.rejection, sizeof load->verdict.rejection, "%.400s: %s", config->path,
                        is_typo ? "its token_file or ca_file is missing or empty" : "out of memory");
         config_close(config);
-        config = NULL;
+        config = nullptr;
     }
-    if (config == NULL) {
+    if (config == nullptr) {
         (void)snprintf(agent->refused, sizeof agent->refused, "%s", why);
         agent_declare_rejection(agent, load->verdict.rejection);
-        log_event(&agent->log, LOG_ERROR, "configuration rejected, keeping the previous one", "reason", why, NULL);
-    } else if (!config->files.is_single || config->files.count == 0 || config->files.list[0].error == NULL) {
+        log_event(&agent->log, LOG_ERROR, "configuration rejected, keeping the previous one", "reason", why, nullptr);
+    } else if (!config->files.is_single || config->files.count == 0 || config->files.list[0].error == nullptr) {
         log_event(&agent->log, LOG_INFO, "configuration reloaded", "file", agent->options.paths[0], "jobs",
-                  LOG_NUMBER(config->job_count), NULL);
+                  LOG_NUMBER(config->job_count), nullptr);
         if (!agent_open_web(agent, listen_before, why, sizeof load->why)) {
-            log_event(&agent->log, LOG_ERROR, "monitoring endpoint not started", "reason", why, NULL);
+            log_event(&agent->log, LOG_ERROR, "monitoring endpoint not started", "reason", why, nullptr);
         }
     }
     free(listen_before);

@@ -13,7 +13,7 @@
  * firing has already had a refusal or an attempt. */
 static bool is_running(const struct pending *pending)
 {
-    enum firing_state state = pending != NULL && !pending_is_standby(pending) ? pending->firing.state : FIRING_WAITING;
+    enum firing_state state = pending != nullptr && !pending_is_standby(pending) ? pending->firing.state : FIRING_WAITING;
     return state == FIRING_ASKING || state == FIRING_STARTING || state == FIRING_RUNNING;
 }
 
@@ -26,7 +26,7 @@ static int progress_of(const struct pending *pending)
 static const struct pending *foremost(const struct job_state *job_state)
 {
     const struct pending *found = job_state->pendings;
-    for (const struct pending *pending = found; pending != NULL; pending = pending->next) {
+    for (const struct pending *pending = found; pending != nullptr; pending = pending->next) {
         found = progress_of(pending) > progress_of(found) ? pending : found;
     }
     return found;
@@ -44,13 +44,13 @@ static json_t *instant_or_null(bool is_known, int64_t at_s)
 static json_t *job_render(const struct job_state *job_state)
 {
     const struct pending *pending = foremost(job_state);
-    const char *state = pending == NULL ? "idle" : is_running(pending) ? "running" : "waiting";
+    const char *state = pending == nullptr ? "idle" : is_running(pending) ? "running" : "waiting";
     return json_pack("{s:s, s:s, s:s?, s:i, s:o, s:s?, s:o, s:o}", //
                      "schedule", job_state->schedule, "state", state, "occurrence",
-                     pending != NULL ? pending->firing.name : NULL, "standbys",
+                     pending != nullptr ? pending->firing.name : nullptr, "standbys",
                      job_state_count(job_state, pending_is_standby), "next_at",
-                     instant_or_null(job_state->job != NULL && job_state->has_next, job_state->next_s), "last_outcome",
-                     job_state->has_run ? outcome_run_names[job_state->last_run] : NULL, "last_ended_at",
+                     instant_or_null(job_state->job != nullptr && job_state->has_next, job_state->next_s), "last_outcome",
+                     job_state->has_run ? outcome_run_names[job_state->last_run] : nullptr, "last_ended_at",
                      instant_or_null(job_state->has_run, job_state->last_end_s), "last_success_at",
                      instant_or_null(job_state->last_success_s != 0, job_state->last_success_s));
 }
@@ -148,7 +148,7 @@ static void print_standbys(FILE *out, const char *name, const struct job_state *
 
 static void print_next(FILE *out, const char *name, const struct job_state *job_state)
 {
-    if (job_state->job != NULL && job_state->has_next) {
+    if (job_state->job != nullptr && job_state->has_next) {
         print_value(out, name, job_state, job_state->next_s);
     }
 }
@@ -201,14 +201,14 @@ static void print_agent(FILE *out, const struct agent *agent)
 
 static char *metrics_render(const struct agent *agent)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t len;
     FILE *out = open_memstream(&text, &len);
-    if (out == NULL) {
-        return NULL;
+    if (out == nullptr) {
+        return nullptr;
     }
     print_agent(out, agent);
-    for (size_t i = 0; i < sizeof families / sizeof families[0]; i++) {
+    for (size_t i = 0; i < _Countof(families); i++) {
         const struct family *family = &families[i];
         (void)fprintf(out, "# HELP baton_agent_%s %s\n# TYPE baton_agent_%s %s\n", family->name, family->help,
                       family->name, family->type);
@@ -218,7 +218,7 @@ static char *metrics_render(const struct agent *agent)
     }
     if (fclose(out) != 0) {
         free(text);
-        return NULL;
+        return nullptr;
     }
     return text;
 }
@@ -234,5 +234,5 @@ bool report_answer(void *context, const char *path, struct web_page *page)
     }
     page->type = is_health ? "application/json" : "text/plain; version=0.0.4; charset=utf-8";
     page->body = is_health ? health_render(agent) : metrics_render(agent);
-    return page->body != NULL;
+    return page->body != nullptr;
 }

@@ -31,13 +31,13 @@ struct baton *agent_open_client(const struct config *config, struct baton_result
     struct baton *client;
     struct baton_options options = config_client_options(config);
     const char *timeout = getenv("BATON_TIMEOUT");
-    if (timeout != NULL && timeout[0] != 0 && !duration_parse(timeout, &options.timeout_ms)) {
+    if (timeout != nullptr && timeout[0] != 0 && !duration_parse(timeout, &options.timeout_ms)) {
         (void)result_set(result, BATON_INVALID,
                          "BATON_TIMEOUT requires a duration such as " DURATION_FORMS ", not \"%.100s\"", timeout);
-        return NULL;
+        return nullptr;
     }
     if (client_open_patient(&options, &client, result) != BATON_OK) {
-        return NULL;
+        return nullptr;
     }
     result_clean(client->credentials_hint, sizeof client->credentials_hint, config->client_file.why);
     return client;
@@ -47,8 +47,8 @@ struct baton_timetable request_timetable(const struct config_job *job)
 {
     bool is_cron = job->timetable.every_s == 0;
     return (struct baton_timetable){
-        .cron = is_cron ? job->spec.cron : NULL,
-        .timezone = is_cron ? job->timetable.zone->name : NULL,
+        .cron = is_cron ? job->spec.cron : nullptr,
+        .timezone = is_cron ? job->timetable.zone->name : nullptr,
         .every_ms = (uint64_t)job->timetable.every_s * 1000,
         .window_ms = job->spec.window_ms,
         .max_attempts = job->spec.attempts > 1 ? job->spec.attempts : 0,
@@ -83,7 +83,7 @@ static struct baton_request request_of(const struct pending *pending, struct req
         .flags =
             BATON_STANDBY | BATON_KEEP_TIMETABLE | (pending->job->spec.overlap == OVERLAP_ALLOW ? BATON_OVERLAP : 0u),
         .timetable = &parts->timetable,
-        .constraints = spec_has_constraints(&pending->job->spec) ? &parts->constraints : NULL,
+        .constraints = spec_has_constraints(&pending->job->spec) ? &parts->constraints : nullptr,
     };
     firing_amend_request(&pending->firing, &request, &parts->constraints);
     return request;
@@ -102,7 +102,7 @@ static const struct ttl_policy default_policy = {.margin_ms = RUN_MARGIN_MS, .mo
 static struct ttl_policy get_policy(struct baton *client, const struct config_job *job, struct baton_result *result)
 {
     char path[sizeof "/schedules/" + BATON_NAME_MAX];
-    json_t *response = NULL;
+    json_t *response = nullptr;
     struct ttl_policy policy = default_policy;
     (void)snprintf(path, sizeof path, "/schedules/%s", job->spec.id);
     struct baton_call call = {.method = "GET", .path = path, .timeout_ms = POLICY_TIMEOUT_MS, .is_one_round = true};
@@ -163,20 +163,20 @@ static bool check_reboot_ttl(const struct config_job *job, const struct ttl_poli
  * endpoint. */
 bool request_check_policies(const struct config *config)
 {
-    bool has_endpoints = config_client_options(config).endpoints != NULL;
+    bool has_endpoints = config_client_options(config).endpoints != nullptr;
     bool is_allowed = true;
     bool has_failed = false;
-    struct baton *client = NULL;
+    struct baton *client = nullptr;
     struct baton_result result = {0};
     for (const struct config_job *job = config->jobs; job < config->jobs + config->job_count; job++) {
         struct ttl_policy policy = default_policy;
-        if (!has_failed && (job->spec.reboot_if != NULL || (job->spec.ttl_ms != 0 && has_endpoints))) {
-            client = client != NULL ? client : agent_open_client(config, &result);
-            policy = client != NULL ? get_policy(client, job, &result) : policy;
+        if (!has_failed && (job->spec.reboot_if != nullptr || (job->spec.ttl_ms != 0 && has_endpoints))) {
+            client = client != nullptr ? client : agent_open_client(config, &result);
+            policy = client != nullptr ? get_policy(client, job, &result) : policy;
             has_failed = !policy.is_known;
         }
         is_allowed &= check_ttl(job, &policy);
-        is_allowed &= job->spec.reboot_if == NULL || check_reboot_ttl(job, &policy, &result);
+        is_allowed &= job->spec.reboot_if == nullptr || check_reboot_ttl(job, &policy, &result);
     }
     baton_close(client);
     return is_allowed;
@@ -201,7 +201,7 @@ static bool draw_key(struct agent *agent, struct pending *pending)
         pending->ttl = ttl_choose(&options);
     }
     log_event(&agent->log, LOG_DEBUG, "acquiring the lock", "schedule", job->schedule, "occurrence",
-              pending->firing.name, NULL);
+              pending->firing.name, nullptr);
     return true;
 }
 
@@ -211,7 +211,7 @@ static bool add_agent_fields(const struct agent *agent, const struct pending *pe
     if (within_ms > 0 && json_object_set_new(body, "start_within_ms", json_integer(within_ms)) != 0) {
         return false;
     }
-    return pending->job->spec.reboot_if == NULL ||
+    return pending->job->spec.reboot_if == nullptr ||
            json_object_set_new(body, "metadata", sync_turn_owner(agent->sync, pending->config->name)) == 0;
 }
 
@@ -221,10 +221,10 @@ static json_t *body_of(const struct agent *agent, const struct pending *pending,
     struct request_parts parts;
     const struct baton_request request = request_of(pending, &parts);
     json_t *body = acquire_body_make(pending->config->holder, &request, failure);
-    if (body != NULL && !add_agent_fields(agent, pending, body)) {
+    if (body != nullptr && !add_agent_fields(agent, pending, body)) {
         (void)result_set(failure, BATON_INVALID, "no memory for the request");
         json_decref(body);
-        return NULL;
+        return nullptr;
     }
     return body;
 }
@@ -239,14 +239,14 @@ void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms
     if (pending->job != pending->job_state->job) {
         pending_drop_key(pending);
     }
-    if (pending->config != NULL || draw_key(agent, pending)) {
+    if (pending->config != nullptr || draw_key(agent, pending)) {
         item->wait_ms = wait_ms;
         item->repeat_until_ns = (agent->now.boot_ms + firing_left_ms(&pending->firing, agent->now.wall_ms)) * NS_PER_MS;
         item->reply = (struct acquire_reply){0};
         json_decref(item->body);
         item->body = body_of(agent, pending, &failure);
     }
-    if (item->body != NULL) {
+    if (item->body != nullptr) {
         link_ask(agent->link, &pending->request);
         return;
     }
@@ -268,11 +268,11 @@ void request_return_grant(struct agent *agent, struct pending *pending)
     (void)result_number(item->reply.response, "token", &token);
     (void)result_number(item->reply.response, "remaining_ms", &remaining_ms);
     item->repeat_until_ns = (agent->now.boot_ms + remaining_ms) * NS_PER_MS;
-    if (client != NULL) {
+    if (client != nullptr) {
         endpoints_follow(client, item->endpoint);
     }
     log_event(&agent->log, LOG_DEBUG, "returning the lock", "schedule", pending->job_state->schedule, "occurrence",
-              pending->firing.name, "token", LOG_NUMBER(token), NULL);
+              pending->firing.name, "token", LOG_NUMBER(token), nullptr);
     link_return(agent->link, &pending->request, client, token);
 }
 
@@ -285,10 +285,10 @@ static bool is_foreign_constraint(const struct acquire_reply *reply, const struc
         return reply->result.blocked_by[0] == 0 && !text_is_same(result_string(reply->response, "group"), own->group);
     }
     const char *const *parent = own->after;
-    while (parent != NULL && *parent != NULL && !result_has_string(reply->response, "scope", *parent)) {
+    while (parent != nullptr && *parent != nullptr && !result_has_string(reply->response, "scope", *parent)) {
         parent++;
     }
-    return refusal_is_parent(&reply->result) && (parent == NULL || *parent == NULL);
+    return refusal_is_parent(&reply->result) && (parent == nullptr || *parent == nullptr);
 }
 
 struct firing_response request_read_refusal(struct agent *agent, struct pending *pending)
@@ -340,9 +340,9 @@ static void log_warning(void *context, const char *code, const char *line)
 static void add_resume_hint(const json_t *problem, char *text, size_t size)
 {
     const char *scope = result_string(problem, "scope");
-    const char *quote = strchr(scope, '*') != NULL ? "'" : "";
+    const char *quote = strchr(scope, '*') != nullptr ? "'" : "";
     size_t len = strlen(text);
-    if (scope[0] != 0 && json_object_get(problem, "blocked_by") == NULL) {
+    if (scope[0] != 0 && json_object_get(problem, "blocked_by") == nullptr) {
         len -= len > 0 && text[len - 1] == '.' ? 1 : 0;
         (void)snprintf(text + len, size - len, "; baton resume %s%s%s ends the pause", quote, scope, quote);
     }
@@ -396,7 +396,7 @@ void request_compare(const struct agent *agent, struct pending *pending)
 {
     const struct config_job *job = pending->job_state->job;
     struct config *config = agent_config_of(agent, pending->job_state);
-    if (pending->config == NULL || job == NULL) {
+    if (pending->config == nullptr || job == nullptr) {
         return;
     }
     /* The service normally enforces the job's retry delay. If this host's timetable is not the one in force there,

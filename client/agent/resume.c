@@ -12,16 +12,16 @@
 static bool is_own(const struct agent *agent, const char *schedule, const json_t *turn)
 {
     const struct job_state *job_state = agent_find_job_state(agent, schedule);
-    return (job_state != NULL && job_state->job != NULL) || result_has_string(turn, "agent", agent->config->name);
+    return (job_state != nullptr && job_state->job != nullptr) || result_has_string(turn, "agent", agent->config->name);
 }
 
 static bool has_process(const struct agent *agent, uint64_t token)
 {
     const struct pending *pending = agent->children;
-    while (pending != NULL && pending->child.attempt.token != token) {
+    while (pending != nullptr && pending->child.attempt.token != token) {
         pending = pending->child.next;
     }
-    return pending != NULL;
+    return pending != nullptr;
 }
 
 static struct pending pending_of(struct job_state *job_state, const json_t *turn)
@@ -41,16 +41,16 @@ static void start(struct agent *agent, const struct record_lock *lock, json_t *t
     static const struct config_job removed = {0};
     struct job_state *job_state = agent_get_job_state(agent, lock->schedule);
     const struct pending model = pending_of(job_state, turn);
-    struct pending *pending = job_state != NULL ? job_state_adopt(&model) : NULL;
-    if (pending == NULL) {
+    struct pending *pending = job_state != nullptr ? job_state_adopt(&model) : nullptr;
+    if (pending == nullptr) {
         return;
     }
     visits_touch(&agent->visits, job_state->index);
     pending->config = config_retain(agent_config_of(agent, job_state));
-    pending->job = job_state->job != NULL ? job_state->job : &removed;
+    pending->job = job_state->job != nullptr ? job_state->job : &removed;
     log_event(&agent->log, LOG_INFO, "turn resumed", "schedule", lock->schedule, "occurrence", pending->firing.name,
-              "token", LOG_NUMBER(lock->token), NULL);
-    if (job_state->job != NULL) { /* replace the stored window, since the reboot may have changed the clock */
+              "token", LOG_NUMBER(lock->token), nullptr);
+    if (job_state->job != nullptr) { /* replace the stored window, since the reboot may have changed the clock */
         (void)json_object_set_new(turn, "window_end_ms", json_integer(pending->firing.window_end_ms));
         (void)json_object_set_new(turn, "last_start_ms", json_integer(pending->firing.last_start_ms));
     }
@@ -64,7 +64,7 @@ void agent_resume_turn(struct agent *agent, const char *record)
     json_t *stored = sync_take_turn(agent->sync, record);
     struct record_lock lock = {.token = (uint64_t)json_integer_value(json_array_get(stored, 1))};
     json_t *turn = json_array_get(stored, 2);
-    if (turn != NULL) {
+    if (turn != nullptr) {
         result_clean(lock.schedule, sizeof lock.schedule, json_string_value(json_array_get(stored, 0)));
         if (is_own(agent, lock.schedule, turn) && !has_process(agent, lock.token)) {
             start(agent, &lock, turn);

@@ -13,24 +13,24 @@
 /* Returns the firing's limit, or NULL. The current configuration applies, even to a command that is already running. */
 static const struct config_limit *limit_of(const struct pending *pending)
 {
-    const struct config_job *job = pending->job_state->job != NULL ? pending->job_state->job : pending->job;
-    return job != NULL ? job->limit : NULL;
+    const struct config_job *job = pending->job_state->job != nullptr ? pending->job_state->job : pending->job;
+    return job != nullptr ? job->limit : nullptr;
 }
 
 bool slots_concern(const struct pending *pending)
 {
-    return limit_of(pending) != NULL;
+    return limit_of(pending) != nullptr;
 }
 
 static bool is_same_limit(const struct config_limit *limit, const struct config_limit *other)
 {
-    return other != NULL && strcmp(limit->name, other->name) == 0;
+    return other != nullptr && strcmp(limit->name, other->name) == 0;
 }
 
 static int64_t count_free(const struct agent *agent, const struct config_limit *limit)
 {
     int64_t count = (int64_t)limit->slots - survivors_count(agent, limit->name);
-    for (const struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
+    for (const struct pending *pending = agent->children; pending != nullptr; pending = pending->child.next) {
         count -= pending->firing.state != FIRING_ENDING && is_same_limit(limit, limit_of(pending));
     }
     return count;
@@ -39,7 +39,7 @@ static int64_t count_free(const struct agent *agent, const struct config_limit *
 bool slots_admit(const struct agent *agent, const struct pending *pending)
 {
     const struct config_limit *limit = limit_of(pending);
-    return limit == NULL || count_free(agent, limit) > 0;
+    return limit == nullptr || count_free(agent, limit) > 0;
 }
 
 /* Sorts firings by the name of their limit, and within a limit by priority: the oldest firing comes first, and among
@@ -85,10 +85,10 @@ static size_t list_claims(const struct agent *agent, struct pending **claims)
 {
     size_t count = 0;
     for (int i = visits_next(&agent->visits, 0); i < agent->job_state_count; i = visits_next(&agent->visits, i + 1)) {
-        for (struct pending *pending = agent->job_states[i]->pendings; pending != NULL; pending = pending->next) {
+        for (struct pending *pending = agent->job_states[i]->pendings; pending != nullptr; pending = pending->next) {
             bool is_limited = slots_concern(pending);
             pending->slot = is_limited ? SLOT_RESERVED : SLOT_FREE;
-            if (is_limited && claims != NULL) {
+            if (is_limited && claims != nullptr) {
                 claims[count] = pending;
             }
             count += is_limited;
@@ -99,9 +99,9 @@ static size_t list_claims(const struct agent *agent, struct pending **claims)
 
 void slots_assign(struct agent *agent)
 {
-    size_t count = list_claims(agent, NULL);
-    struct pending **claims = count > 0 ? calloc(count, sizeof(struct pending *)) : NULL;
-    if (claims == NULL) {
+    size_t count = list_claims(agent, nullptr);
+    struct pending **claims = count > 0 ? calloc(count, sizeof(struct pending *)) : nullptr;
+    if (claims == nullptr) {
         return;
     }
     count = list_claims(agent, claims);

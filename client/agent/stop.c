@@ -34,7 +34,7 @@ void stop_begin(struct agent *agent, int signal_number)
         return;
     }
     int running = 0;
-    for (struct pending *pending = agent->children; pending != NULL; pending = pending->child.next) {
+    for (struct pending *pending = agent->children; pending != nullptr; pending = pending->child.next) {
         running += pending_is_running(pending);
         /* If the agent is already stopping, pass a further SIGINT, SIGQUIT or SIGTERM on to each `baton run` as
          * SIGTERM. At its second SIGTERM, `baton run` cuts the grace period short. */
@@ -45,7 +45,7 @@ void stop_begin(struct agent *agent, int signal_number)
     }
     static const char *const names[NSIG] = {
         [SIGINT] = "SIGINT", [SIGQUIT] = "SIGQUIT", [SIGTERM] = "SIGTERM", [SIGUSR1] = "SIGUSR1"};
-    log_event(&agent->log, LOG_INFO, "stopping", "signal", names[signal_number], "running", LOG_NUMBER(running), NULL);
+    log_event(&agent->log, LOG_INFO, "stopping", "signal", names[signal_number], "running", LOG_NUMBER(running), nullptr);
     (void)hooks_tend(agent, agent->stops);
     agent->stop_signal = agent->stops ? SIGINT : signal_number;
     agent->stops = true;
@@ -57,7 +57,7 @@ void stop_begin(struct agent *agent, int signal_number)
  * so that a reload can raise it for a command that is already running. */
 static uint64_t drain_end_ms(const struct agent *agent, const struct pending *pending)
 {
-    const struct config_job *job = pending->job_state->job != NULL ? pending->job_state->job : pending->job;
+    const struct config_job *job = pending->job_state->job != nullptr ? pending->job_state->job : pending->job;
     bool has_started = pending_is_running(pending) || pending->firing.state == FIRING_ENDING;
     bool drains = agent->stop_signal == SIGQUIT ? job->spec.has_drain : agent->stop_signal != SIGINT;
     return agent->stop_ms + (drains && has_started ? job->spec.drain_ms : 0);
@@ -75,14 +75,14 @@ static bool is_reporting_success(const struct child *child)
 static void warn(struct agent *agent, const struct pending *pending, const char *message)
 {
     log_event(&agent->log, LOG_WARNING, message, "schedule", pending->job_state->schedule, "occurrence",
-              pending->firing.name, NULL);
+              pending->firing.name, nullptr);
 }
 
 uint64_t stop_tend(struct agent *agent)
 {
     uint64_t now_ms = agent->now.boot_ms;
     uint64_t wake_ms = UINT64_MAX;
-    for (struct pending *pending = agent->children, *next; pending != NULL; pending = next) {
+    for (struct pending *pending = agent->children, *next; pending != nullptr; pending = next) {
         struct child *child = &pending->child;
         next = child->next;
         uint64_t stop_ms = drain_end_ms(agent, pending);
@@ -112,23 +112,23 @@ uint64_t stop_tend(struct agent *agent)
  * detached process, so it can't use waitpid to see them end. */
 static bool has_runs(struct agent *agent)
 {
-    for (struct pending *pending = agent->children, *next; pending != NULL; pending = next) {
+    for (struct pending *pending = agent->children, *next; pending != nullptr; pending = next) {
         next = pending->child.next;
         if (pending->child.channel < 0) {
             child_forget(agent, pending);
         }
     }
-    return agent->children != NULL;
+    return agent->children != nullptr;
 }
 
 static void follow_runs(struct agent *agent)
 {
     agent->stops = false;
-    for (uint64_t wake_ms = 0; has_runs(agent) || agent->hooks != NULL;) {
+    for (uint64_t wake_ms = 0; has_runs(agent) || agent->hooks != nullptr;) {
         struct pollfd fds[] = {{.fd = agent->channels, .events = POLLIN},
                                {.fd = agent->signals, .events = POLLIN},
                                {.fd = tasks_fd(agent->tasks), .events = POLLIN}};
-        (void)poll(fds, sizeof fds / sizeof fds[0], (int)MIN(wake_ms, INT_MAX));
+        (void)poll(fds, _Countof(fds), (int)MIN(wake_ms, INT_MAX));
         agent->now = clock_now();
         tasks_collect(agent->tasks);
         children_read(agent);
@@ -166,6 +166,6 @@ void stop_detach(struct agent *agent)
     }
     if (pid < 0) {
         log_event(&agent->log, LOG_WARNING, "running jobs continue without on_failure", "reason", strerror(errno),
-                  NULL);
+                  nullptr);
     }
 }

@@ -41,17 +41,17 @@ static const struct job_state *job_of_arguments(const struct agent *agent, const
     const char *previous = "";
     bool is_handover = false;
     for (const char *word = arguments; word < arguments + len; previous = word, word += strlen(word) + 1) {
-        if ((strcmp(previous, "--holder") == 0 && config->holder != NULL && strcmp(word, config->holder) != 0) ||
-            (strcmp(previous, "--endpoint") == 0 && config->endpoints != NULL &&
+        if ((strcmp(previous, "--holder") == 0 && config->holder != nullptr && strcmp(word, config->holder) != 0) ||
+            (strcmp(previous, "--endpoint") == 0 && config->endpoints != nullptr &&
              !share_endpoint(word, config->endpoints))) {
-            return NULL;
+            return nullptr;
         }
         if (strcmp(word, "--") == 0) {
-            return is_handover ? agent_find_job_state(agent, previous) : NULL;
+            return is_handover ? agent_find_job_state(agent, previous) : nullptr;
         }
         is_handover = is_handover || strcmp(word, "--handover") == 0;
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Records the process `pid` if it is a survivor whose job has a limit. A `baton run` has supervisor processes with the
@@ -66,16 +66,16 @@ static void inspect_process(void *context, int pid)
     bool is_candidate =
         stat(path, &process) == 0 && process.st_uid == geteuid() && tree_group_of(pid) == pid && getsid(pid) != pid;
     (void)snprintf(path + end, sizeof path - (size_t)end, "/cmdline");
-    FILE *file = is_candidate ? fopen(path, "re") : NULL;
-    if (file == NULL) {
+    FILE *file = is_candidate ? fopen(path, "re") : nullptr;
+    if (file == nullptr) {
         return;
     }
     char arguments[OPTIONS_BYTES] = "";
     const struct job_state *found = job_of_arguments(agent, arguments, fread(arguments, 1, sizeof arguments - 1, file));
     (void)fclose(file);
-    const struct config_limit *limit = found != NULL ? found->job->limit : NULL;
-    struct survivor *survivor = limit != NULL ? malloc(sizeof *survivor + strlen(limit->name) + 1) : NULL;
-    if (survivor != NULL) {
+    const struct config_limit *limit = found != nullptr ? found->job->limit : nullptr;
+    struct survivor *survivor = limit != nullptr ? malloc(sizeof *survivor + strlen(limit->name) + 1) : nullptr;
+    if (survivor != nullptr) {
         *survivor = (struct survivor){agent->survivors, pid};
         memcpy(survivor->limit, limit->name, strlen(limit->name) + 1);
         agent->survivors = survivor;
@@ -92,7 +92,7 @@ void survivors_find(struct agent *agent)
 int survivors_count(const struct agent *agent, const char *limit)
 {
     int count = 0;
-    for (const struct survivor *survivor = agent->survivors; survivor != NULL; survivor = survivor->next) {
+    for (const struct survivor *survivor = agent->survivors; survivor != nullptr; survivor = survivor->next) {
         count += strcmp(survivor->limit, limit) == 0;
     }
     return count;
@@ -100,7 +100,7 @@ int survivors_count(const struct agent *agent, const char *limit)
 
 uint64_t survivors_prune(struct agent *agent)
 {
-    for (struct survivor **link = &agent->survivors, *survivor; (survivor = *link) != NULL;) {
+    for (struct survivor **link = &agent->survivors, *survivor; (survivor = *link) != nullptr;) {
         if (!agent->stops && tree_group_of(survivor->pid) == survivor->pid) {
             link = &survivor->next;
         } else {
@@ -108,5 +108,5 @@ uint64_t survivors_prune(struct agent *agent)
             free(survivor);
         }
     }
-    return agent->survivors != NULL ? RECHECK_MS : UINT64_MAX;
+    return agent->survivors != nullptr ? RECHECK_MS : UINT64_MAX;
 }

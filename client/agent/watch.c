@@ -40,8 +40,8 @@ static bool has_user_appeared(const struct config *config)
     for (int i = 0; !is_found && i < config->error_count; i++) {
         const struct config_error *error = &config->errors[i];
         char why[256];
-        struct user *user = error->awaited_user != NULL ? user_open(error->awaited_user, why, sizeof why) : NULL;
-        is_found = user != NULL || (error->file->unknown_uid != 0 && getpwuid(error->file->unknown_uid) != NULL);
+        struct user *user = error->awaited_user != nullptr ? user_open(error->awaited_user, why, sizeof why) : nullptr;
+        is_found = user != nullptr || (error->file->unknown_uid != 0 && getpwuid(error->file->unknown_uid) != nullptr);
         user_close(user);
     }
     return is_found;
@@ -54,10 +54,10 @@ static void poll_run(void *data)
         poll->stamps = config_stamps(&poll->options, poll->config);
         poll->has_user_appeared = poll->is_thorough && has_user_appeared(poll->config);
     }
-    if (poll->confirmed != NULL) {
+    if (poll->confirmed != nullptr) {
         receipts_set(&poll->receipts, poll->confirmed);
     }
-    if (poll->confirmed != NULL && poll->is_thorough) {
+    if (poll->confirmed != nullptr && poll->is_thorough) {
         moved_describe_stale(poll->stale, sizeof poll->stale);
     }
 }
@@ -77,9 +77,9 @@ static void poll_free(void *data)
 static const char **list_confirmed(const struct agent *agent)
 {
     const char **names = calloc((size_t)agent->config->job_count + 1, sizeof *names);
-    for (int i = 0, count = 0; names != NULL && i < agent->config->job_count; i++) {
+    for (int i = 0, count = 0; names != nullptr && i < agent->config->job_count; i++) {
         const struct config_job *job = &agent->config->jobs[i];
-        if (job->problem == NULL && agent->job_states[i]->is_accepted) {
+        if (job->problem == nullptr && agent->job_states[i]->is_accepted) {
             names[count++] = basename(job->file->path);
         }
     }
@@ -90,11 +90,11 @@ static const char **list_confirmed(const struct agent *agent)
 static void begin_poll(struct agent *agent)
 {
     struct poll *poll = calloc(1, sizeof *poll);
-    if (poll != NULL) {
+    if (poll != nullptr) {
         poll->options = agent->options;
         poll->config = config_retain(agent->config);
         poll->is_thorough = agent->watch.polls % QUIET_POLLS == 0;
-        poll->confirmed = agent->adopted.is_active ? list_confirmed(agent) : NULL;
+        poll->confirmed = agent->adopted.is_active ? list_confirmed(agent) : nullptr;
         poll->receipts = agent->adopted.receipts;
         agent->adopted.receipts = (struct receipts){0};
         memcpy(poll->stale, agent->adopted.stale, sizeof poll->stale);
@@ -105,7 +105,7 @@ static void begin_poll(struct agent *agent)
 
 static void mark_changes(struct watch *watch, json_t *stamps, const json_t *others)
 {
-    for (void *at = json_object_iter(stamps); at != NULL; at = json_object_iter_next(stamps, at)) {
+    for (void *at = json_object_iter(stamps); at != nullptr; at = json_object_iter_next(stamps, at)) {
         const char *path = json_object_iter_key(at);
         if (!json_equal(json_object_iter_value(at), json_object_get(others, path))) {
             (void)json_object_set_new_nocheck(watch->changing, path, json_integer(watch->polls + QUIET_POLLS));
@@ -122,7 +122,7 @@ static bool compare_stamps(struct watch *watch, json_t *stamps)
     json_decref(watch->stamps);
     watch->stamps = json_incref(stamps);
     size_t count = json_object_size(watch->changing);
-    for (void *at = json_object_iter(watch->changing), *next; at != NULL; at = next) {
+    for (void *at = json_object_iter(watch->changing), *next; at != nullptr; at = next) {
         next = json_object_iter_next(watch->changing, at);
         if (json_integer_value(json_object_iter_value(at)) <= watch->polls) {
             (void)json_object_del(watch->changing, json_object_iter_key(at));
@@ -140,7 +140,7 @@ static void report_stale_lines(struct agent *agent, const char stale[CONFIG_WHY_
         return;
     }
     if (stale[0] != 0) {
-        log_event(&agent->log, LOG_WARNING, "cron's files have changed", "reason", stale, NULL);
+        log_event(&agent->log, LOG_WARNING, "cron's files have changed", "reason", stale, nullptr);
     }
     bool has_failed_reload = strcmp(agent->rejection, agent->adopted.stale) != 0;
     memcpy(agent->adopted.stale, stale, sizeof agent->adopted.stale);
@@ -154,7 +154,7 @@ static void end_poll(struct agent *agent, struct poll *poll)
 {
     struct watch *watch = &agent->watch;
     watch->polls++;
-    if (poll->stamps != NULL && (compare_stamps(watch, poll->stamps) || poll->has_user_appeared)) {
+    if (poll->stamps != nullptr && (compare_stamps(watch, poll->stamps) || poll->has_user_appeared)) {
         watch->has_settled_change = true;
     }
     agent->adopted.receipts = poll->receipts;
@@ -182,7 +182,7 @@ static void begin_load(struct agent *agent, enum load_kind kind, bool *is_wanted
     struct watch *watch = &agent->watch;
     struct load *load = load_open(kind, &agent->options, agent->config, watch->changing, agent->now.wall_ms / 1000);
     watch->load = task_start(agent->tasks, (struct task_work){SUBJECT, load_run, load_close, load});
-    *is_wanted = watch->load == NULL;
+    *is_wanted = watch->load == nullptr;
 }
 
 static void end_load(struct agent *agent, struct load *load)
@@ -203,7 +203,7 @@ static void end_load(struct agent *agent, struct load *load)
 
 void watch_open(struct agent *agent)
 {
-    restart_polls(&agent->watch, config_stamps(&agent->options, NULL));
+    restart_polls(&agent->watch, config_stamps(&agent->options, nullptr));
 }
 
 void watch_close(struct watch *watch)
@@ -242,14 +242,14 @@ static uint64_t begin_task(struct agent *agent)
 uint64_t watch_work(struct agent *agent)
 {
     struct watch *watch = &agent->watch;
-    if (task_result(watch->poll) != NULL) {
+    if (task_result(watch->poll) != nullptr) {
         end_poll(agent, task_result(watch->poll));
     }
-    if (task_result(watch->load) != NULL) {
+    if (task_result(watch->load) != nullptr) {
         end_load(agent, task_result(watch->load));
     }
     if (agent->stops) {
         receipts_withdraw(&agent->adopted.receipts);
     }
-    return watch->poll == NULL && watch->load == NULL ? begin_task(agent) : UINT64_MAX;
+    return watch->poll == nullptr && watch->load == nullptr ? begin_task(agent) : UINT64_MAX;
 }

@@ -16,11 +16,11 @@ struct client_arena {
 void *client_arena_alloc(struct client_arena **arena, size_t size)
 {
     size = (size + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
-    if (*arena == NULL || (*arena)->free_bytes < size) {
+    if (*arena == nullptr || (*arena)->free_bytes < size) {
         size_t block_bytes = size > BLOCK_BYTES ? size : BLOCK_BYTES;
         struct client_arena *block = calloc(1, sizeof *block + block_bytes);
-        if (block == NULL) {
-            return NULL;
+        if (block == nullptr) {
+            return nullptr;
         }
         *block = (struct client_arena){*arena, block_bytes};
         *arena = block;
@@ -32,12 +32,12 @@ void *client_arena_alloc(struct client_arena **arena, size_t size)
 char *client_arena_copy(struct client_arena **arena, const char *text)
 {
     char *copy = client_arena_alloc(arena, strlen(text) + 1);
-    return copy != NULL ? memcpy(copy, text, strlen(text)) : NULL;
+    return copy != nullptr ? memcpy(copy, text, strlen(text)) : nullptr;
 }
 
 void client_arena_close(struct client_arena *arena)
 {
-    for (struct client_arena *previous; arena != NULL; arena = previous) {
+    for (struct client_arena *previous; arena != nullptr; arena = previous) {
         previous = arena->previous;
         free(arena);
     }

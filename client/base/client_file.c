@@ -38,7 +38,7 @@ static bool owner_is_trusted(const struct stat *status)
 static bool find_user_file(char path[PATH_MAX], const char *base, const char *subdirectory)
 {
     static const char *const steps[] = {"baton", "baton/client.env"};
-    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+    for (size_t i = 0; i < _Countof(steps); i++) {
         struct stat status;
         if (snprintf(path, PATH_MAX, "%s/%s%s", base, subdirectory, steps[i]) >= PATH_MAX ||
             lstat(path, &status) != 0 || !owner_is_trusted(&status)) {
@@ -50,7 +50,7 @@ static bool find_user_file(char path[PATH_MAX], const char *base, const char *su
 
 static bool is_absolute(const char *path)
 {
-    return path != NULL && path[0] == '/';
+    return path != nullptr && path[0] == '/';
 }
 
 void client_file_anchor_variable(void)
@@ -58,7 +58,7 @@ void client_file_anchor_variable(void)
     const char *named = getenv(CLIENT_FILE_VARIABLE);
     char directory[PATH_MAX];
     char path[PATH_MAX];
-    if (named != NULL && named[0] != 0 && named[0] != '/' && getcwd(directory, sizeof directory) != NULL &&
+    if (named != nullptr && named[0] != 0 && named[0] != '/' && getcwd(directory, sizeof directory) != nullptr &&
         snprintf(path, sizeof path, "%s/%s", directory, named) < PATH_MAX) {
         (void)setenv(CLIENT_FILE_VARIABLE, path, 1);
     }
@@ -67,7 +67,7 @@ void client_file_anchor_variable(void)
 bool client_file_find(char path[PATH_MAX])
 {
     const char *named = getenv(CLIENT_FILE_VARIABLE);
-    if (named != NULL && named[0] != 0) {
+    if (named != nullptr && named[0] != 0) {
         (void)snprintf(path, PATH_MAX, "%s", named);
         return strcmp(named, "/dev/null") != 0;
     }
@@ -82,8 +82,8 @@ bool client_file_find(char path[PATH_MAX])
     }
     /* Without HOME, try the account's home directory, but only after the system's file. Root's services have no HOME,
      * and should use the host's token rather than root's admin token. */
-    const struct passwd *account = is_absolute(base) ? NULL : getpwuid(geteuid());
-    return account != NULL && find_user_file(path, account->pw_dir, ".config/");
+    const struct passwd *account = is_absolute(base) ? nullptr : getpwuid(geteuid());
+    return account != nullptr && find_user_file(path, account->pw_dir, ".config/");
 }
 
 /* ---- parsing ---- */
@@ -104,8 +104,8 @@ static const char *value_parse(const char *at, char value[PATH_MAX])
     bool is_quoted = *at == '"' || *at == '\'';
     int quote = is_quoted ? *at++ : 0;
     size_t len = 0;
-    for (; *at != 0 && (is_quoted ? *at != quote : strchr(blanks, *at) == NULL); at++) {
-        if (*at == '\\' && at[1] != 0 && (!is_quoted || (quote == '"' && strchr("\"\\$`", at[1]) != NULL))) {
+    for (; *at != 0 && (is_quoted ? *at != quote : strchr(blanks, *at) == nullptr); at++) {
+        if (*at == '\\' && at[1] != 0 && (!is_quoted || (quote == '"' && strchr("\"\\$`", at[1]) != nullptr))) {
             at++;
         } else if (quote != '\'' && (*at == '$' || *at == '`')) {
             return "variables and commands are not expanded: write the value out";
@@ -120,20 +120,20 @@ static const char *value_parse(const char *at, char value[PATH_MAX])
         return "the closing quote is missing";
     }
     at += strspn(at, blanks);
-    return *at == 0 || *at == '#' ? NULL : "text follows the value: put a value with spaces in quotes";
+    return *at == 0 || *at == '#' ? nullptr : "text follows the value: put a value with spaces in quotes";
 }
 
 static const char *value_check(const struct client_file *file, const char *value, struct baton_result *result)
 {
     if (value == file->ca_file || value == file->token_file) {
-        return is_absolute(value) && !name_has_control(value) ? NULL : "the value must be the absolute path of a file";
+        return is_absolute(value) && !name_has_control(value) ? nullptr : "the value must be the absolute path of a file";
     }
-    const struct baton_options options = {.endpoints = value == file->endpoints ? value : NULL,
+    const struct baton_options options = {.endpoints = value == file->endpoints ? value : nullptr,
                                           .holder = value == file->holder ? value : "unset"};
-    struct baton *client = NULL;
+    struct baton *client = nullptr;
     bool is_valid = client_open_patient(&options, &client, result) == BATON_OK;
     baton_close(client);
-    return is_valid ? NULL : result->text;
+    return is_valid ? nullptr : result->text;
 }
 
 static const char *line_parse(struct client_file *file, const char *line, struct baton_result *result)
@@ -142,15 +142,15 @@ static const char *line_parse(struct client_file *file, const char *line, struct
     char *const values[] = {file->endpoints, file->ca_file, file->token_file, file->holder};
     line += strspn(line, blanks);
     if (line[0] == 0 || line[0] == '#') {
-        return NULL;
+        return nullptr;
     }
     line += strncmp(line, "export ", strlen("export ")) == 0 ? strlen("export ") : 0;
     size_t len = strcspn(line, "= \t");
     const char *equals = line + len + strspn(line + len, blanks);
-    for (size_t i = 0; *equals == '=' && i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; *equals == '=' && i < _Countof(names); i++) {
         if (strlen(names[i]) == len && strncmp(line, names[i], len) == 0) {
             const char *fault = value_parse(equals + 1 + strspn(equals + 1, blanks), values[i]);
-            return fault != NULL || values[i][0] == 0 ? fault : value_check(file, values[i], result);
+            return fault != nullptr || values[i][0] == 0 ? fault : value_check(file, values[i], result);
         }
     }
     return "a line must be a # comment, or start with BATON_ENDPOINT=, BATON_CA_FILE=, BATON_TOKEN_FILE= or "
@@ -177,7 +177,7 @@ static const char *file_read(int fd, char text[FILE_BYTES_MAX + 1])
     if (strlen(text) != (size_t)len) {
         return "it is UTF-16 or binary: save it as UTF-8";
     }
-    return strchr(text, '\n') == NULL && strchr(text, '\r') != NULL ? "its lines end in CR alone: use LF" : NULL;
+    return strchr(text, '\n') == nullptr && strchr(text, '\r') != nullptr ? "its lines end in CR alone: use LF" : nullptr;
 }
 
 static bool file_load(struct client_file *file)
@@ -189,14 +189,14 @@ static bool file_load(struct client_file *file)
     }
     const char *fault = file_read(fd, text);
     (void)close(fd);
-    if (fault != NULL) {
+    if (fault != nullptr) {
         return fail(file, "client file %.300s: %s", file->path, fault);
     }
     char *rest = text + bom_length(text);
-    for (int number = 1; rest != NULL; number++) {
+    for (int number = 1; rest != nullptr; number++) {
         struct baton_result result;
         fault = line_parse(file, strsep(&rest, "\n"), &result);
-        if (fault != NULL) {
+        if (fault != nullptr) {
             return fail(file, "client file %.300s:%d: %s", file->path, number, fault);
         }
     }
@@ -207,11 +207,11 @@ static bool file_load(struct client_file *file)
 
 static bool file_lists_endpoints(struct client_file *file, const struct baton_options *options)
 {
-    bool has_ca = options->ca_file != NULL || file->ca_file[0] != 0;
+    bool has_ca = options->ca_file != nullptr || file->ca_file[0] != 0;
     struct baton own = {0};
     struct baton given = {0};
-    bool is_listed = endpoints_parse(&own, file->endpoints, has_ca, NULL) &&
-                     endpoints_parse(&given, options->endpoints, has_ca, NULL);
+    bool is_listed = endpoints_parse(&own, file->endpoints, has_ca, nullptr) &&
+                     endpoints_parse(&given, options->endpoints, has_ca, nullptr);
     for (size_t i = 0; is_listed && i < given.n_endpoints; i++) {
         is_listed = endpoints_contain(&own, &given.endpoints[i]) ||
                     fail(file, "the token and CA of %.300s are not used, because %.200s is not one of its endpoints",
@@ -234,12 +234,12 @@ static bool token_check_group(struct client_file *file)
     char number[24];
     (void)snprintf(number, sizeof number, "%lu", (unsigned long)status.st_gid);
     const struct group *group = getgrgid(status.st_gid);
-    const char *name = group != NULL ? group->gr_name : number;
+    const char *name = group != nullptr ? group->gr_name : number;
     const struct passwd *account = getpwuid(geteuid());
     return fail(file,
                 "token file: can't read %.300s: only the group %s may. Run `usermod -aG %s %s` as root and log in "
                 "again, or give --token-file",
-                file->token_file, name, name, account != NULL ? account->pw_name : "USER");
+                file->token_file, name, name, account != nullptr ? account->pw_name : "USER");
 }
 
 /* Whether `holder` is just the client file's own holder, inherited from a parent `baton run`. `baton run` sets
@@ -247,7 +247,7 @@ static bool token_check_group(struct client_file *file)
  * endpoints that the file doesn't list. */
 static bool holder_is_inherited(const struct client_file *file, const char *holder)
 {
-    return getenv("BATON_SCHEDULE") != NULL && holder == getenv("BATON_HOLDER") && text_is_same(holder, file->holder);
+    return getenv("BATON_SCHEDULE") != nullptr && holder == getenv("BATON_HOLDER") && text_is_same(holder, file->holder);
 }
 
 bool client_file_apply(struct client_file *file, struct baton_options *options)
@@ -258,17 +258,17 @@ bool client_file_apply(struct client_file *file, struct baton_options *options)
     }
     if (!file_load(file)) {
         file->state = CLIENT_FILE_INVALID;
-        return options->endpoints != NULL;
+        return options->endpoints != nullptr;
     }
-    if (options->endpoints != NULL && !file_lists_endpoints(file, options)) {
+    if (options->endpoints != nullptr && !file_lists_endpoints(file, options)) {
         file->state = CLIENT_FILE_FOREIGN;
-        options->holder = holder_is_inherited(file, options->holder) ? NULL : options->holder;
+        options->holder = holder_is_inherited(file, options->holder) ? nullptr : options->holder;
         return true;
     }
     file->state = CLIENT_FILE_USED;
-    options->endpoints = options->endpoints != NULL ? options->endpoints : file->endpoints;
-    options->ca_file = options->ca_file != NULL ? options->ca_file : result_nonempty(file->ca_file);
-    options->token_file = options->token_file != NULL ? options->token_file : result_nonempty(file->token_file);
-    options->holder = options->holder != NULL ? options->holder : result_nonempty(file->holder);
+    options->endpoints = options->endpoints != nullptr ? options->endpoints : file->endpoints;
+    options->ca_file = options->ca_file != nullptr ? options->ca_file : result_nonempty(file->ca_file);
+    options->token_file = options->token_file != nullptr ? options->token_file : result_nonempty(file->token_file);
+    options->holder = options->holder != nullptr ? options->holder : result_nonempty(file->holder);
     return options->token_file != file->token_file || token_check_group(file);
 }

@@ -27,7 +27,7 @@ void clock_format_s(int64_t at_s, char text[CLOCK_TEXT_BYTES])
 {
     struct tm parts;
     time_t seconds = (time_t)at_s;
-    if (gmtime_r(&seconds, &parts) == NULL || strftime(text, CLOCK_TEXT_BYTES, "%Y-%m-%dT%H:%M:%SZ", &parts) == 0) {
+    if (gmtime_r(&seconds, &parts) == nullptr || strftime(text, CLOCK_TEXT_BYTES, "%Y-%m-%dT%H:%M:%SZ", &parts) == 0) {
         text[0] = 0;
     }
 }

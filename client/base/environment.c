@@ -19,18 +19,18 @@ static char *entry_trim(char *entry)
     bool is_commands = strncmp(name, RUN_USER_ENV_PREFIX, strlen(RUN_USER_ENV_PREFIX)) == 0 ||
                        strncmp(name, RUN_DEFAULT_ENV_PREFIX, strlen(RUN_DEFAULT_ENV_PREFIX)) == 0 ||
                        strncmp(name, RUN_JOB_ENV_PREFIX, strlen(RUN_JOB_ENV_PREFIX)) == 0;
-    if (strncmp(name, "BATON_", 6) != 0 || is_commands || equals == NULL) {
+    if (strncmp(name, "BATON_", 6) != 0 || is_commands || equals == nullptr) {
         return entry;
     }
     size_t name_len = (size_t)(equals + 1 - name);
     const char *value = equals + 1 + bom_length(equals + 1);
     value += strspn(value, blanks);
     size_t value_len = strlen(value);
-    while (value_len > 0 && strchr(blanks, value[value_len - 1]) != NULL) {
+    while (value_len > 0 && strchr(blanks, value[value_len - 1]) != nullptr) {
         value_len--;
     }
-    char *trimmed = name_len + value_len < strlen(entry) ? calloc(name_len + value_len + 1, 1) : NULL;
-    if (trimmed == NULL) {
+    char *trimmed = name_len + value_len < strlen(entry) ? calloc(name_len + value_len + 1, 1) : nullptr;
+    if (trimmed == nullptr) {
         return entry;
     }
     memcpy(trimmed, name, name_len);
@@ -40,7 +40,7 @@ static char *entry_trim(char *entry)
 
 void environment_trim(void)
 {
-    for (char **entry = environ; *entry != NULL; entry++) {
+    for (char **entry = environ; *entry != nullptr; entry++) {
         *entry = entry_trim(*entry);
     }
 }

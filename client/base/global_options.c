@@ -25,8 +25,8 @@ void common_options(struct common *common, struct option_entry table[COMMON_OPTI
          .variable = "BATON_CA_FILE"},
         {"timeout", 0, "DUR", "response timeout, across all endpoints (default: 10s)",
          .duration_ms = &common->timeout_ms, .variable = "BATON_TIMEOUT"},
-        {"json", 0, NULL, "print the response as JSON", .flag = &common->json},
-        {"verbose", 'v', NULL, "log details to standard error", .flag = &common->verbose},
+        {"json", 0, nullptr, "print the response as JSON", .flag = &common->json},
+        {"verbose", 'v', nullptr, "log details to standard error", .flag = &common->verbose},
         {"log-level", 0, "LEVEL", "error, warning, info or debug (default: warning)", .text = &common->log_level_text,
          .variable = "BATON_LOG_LEVEL"},
     };
@@ -37,13 +37,13 @@ bool common_check(struct common *common)
 {
     common->log_level = BATON_WARNING;
     const char *text = common->log_level_text;
-    for (int i = BATON_DEBUG; text != NULL && i <= BATON_ERROR; i++) {
+    for (int i = BATON_DEBUG; text != nullptr && i <= BATON_ERROR; i++) {
         if (strcasecmp(text, level_names[i]) == 0 || (i == BATON_WARNING && strcasecmp(text, "warn") == 0)) {
             common->log_level = (enum baton_level)i;
-            text = NULL;
+            text = nullptr;
         }
     }
-    if (text != NULL) {
+    if (text != nullptr) {
         command_complain("the log level is error, warning, info or debug, not \"%.100s\"", text);
         return false;
     }
@@ -93,19 +93,19 @@ int common_open(const struct common *common, struct baton **client)
     };
     struct client_file file = {.state = CLIENT_FILE_ABSENT};
     if (!common->ignores_client_file && !apply_client_file(common, &file, &options)) {
-        *client = NULL;
+        *client = nullptr;
         command_complain("%s", file.why);
         return EXIT_USAGE;
     }
     if (common->is_patient
             ? client_open_patient(&options, client, &result) == BATON_OK
-            : baton_open(&options, client, &result) == BATON_OK && secret_require(options.token_file, NULL, &result)) {
+            : baton_open(&options, client, &result) == BATON_OK && secret_require(options.token_file, nullptr, &result)) {
         (*client)->is_ca_scoped = options.ca_file == file.ca_file;
         result_clean((*client)->credentials_hint, sizeof(*client)->credentials_hint, file.why);
         return OPTIONS_GO_ON;
     }
     baton_close(*client);
-    *client = NULL;
+    *client = nullptr;
     command_complain("%s", result.text);
     return common_exit(&result);
 }

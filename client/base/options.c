@@ -64,10 +64,10 @@ static bool list_parse(const char *text, struct words *list)
 
 static void empty_set(const struct option_entry *entry)
 {
-    if (entry->text != NULL) {
+    if (entry->text != nullptr) {
         *entry->text = "";
     } else {
-        *(entry->number != NULL ? entry->number : entry->duration_ms) = OPTION_EMPTY;
+        *(entry->number != nullptr ? entry->number : entry->duration_ms) = OPTION_EMPTY;
     }
 }
 
@@ -75,15 +75,15 @@ static void empty_set(const struct option_entry *entry)
  * that error, such as "--ttl" or "BATON_TTL". */
 static bool value_set(const struct usage *usage, const struct option_entry *entry, const char *value, const char *from)
 {
-    const char *wanted = NULL;
-    if (entry->as_typed != NULL) {
+    const char *wanted = nullptr;
+    if (entry->as_typed != nullptr) {
         *entry->as_typed = value;
     }
     if (entry->may_be_empty && value[0] == 0) {
         empty_set(entry);
-    } else if (entry->text != NULL) {
+    } else if (entry->text != nullptr) {
         int at = 0;
-        while (at < entry->repeats_max && entry->text[at] != NULL) {
+        while (at < entry->repeats_max && entry->text[at] != nullptr) {
             at++;
         }
         if (at > 0 && at == entry->repeats_max) {
@@ -92,23 +92,23 @@ static bool value_set(const struct usage *usage, const struct option_entry *entr
         }
         entry->text[at] = value;
         bool is_bad_path = strcmp(entry->value, "FILE") == 0 && name_has_control(value);
-        wanted = value[0] == 0 ? "a value that isn't empty" : is_bad_path ? "a path without control characters" : NULL;
-    } else if (entry->duration_ms != NULL) {
-        wanted = duration_parse(value, entry->duration_ms) ? NULL : "a duration such as " DURATION_FORMS;
-    } else if (entry->number != NULL) {
-        wanted = options_parse_number(value, entry->number) ? NULL : "a whole number";
-    } else if (entry->pairs != NULL) {
+        wanted = value[0] == 0 ? "a value that isn't empty" : is_bad_path ? "a path without control characters" : nullptr;
+    } else if (entry->duration_ms != nullptr) {
+        wanted = duration_parse(value, entry->duration_ms) ? nullptr : "a duration such as " DURATION_FORMS;
+    } else if (entry->number != nullptr) {
+        wanted = options_parse_number(value, entry->number) ? nullptr : "a whole number";
+    } else if (entry->pairs != nullptr) {
         words_add(entry->pairs, "%s", value);
-        wanted = strchr(value, '=') != NULL && !entry->pairs->is_broken ? NULL : "KEY=VALUE";
-    } else if (entry->list != NULL) {
-        wanted = list_parse(value, entry->list) ? NULL : "one value, or several with commas between them";
+        wanted = strchr(value, '=') != nullptr && !entry->pairs->is_broken ? nullptr : "KEY=VALUE";
+    } else if (entry->list != nullptr) {
+        wanted = list_parse(value, entry->list) ? nullptr : "one value, or several with commas between them";
     } else {
-        wanted = flag_parse(value, entry->flag) ? NULL : "1 or 0";
+        wanted = flag_parse(value, entry->flag) ? nullptr : "1 or 0";
     }
-    if (wanted != NULL) {
+    if (wanted != nullptr) {
         command_complain("%s requires %s, not \"%.200s\" (see baton %s --help)", from, wanted, value, usage->name);
     }
-    return wanted == NULL;
+    return wanted == nullptr;
 }
 
 /* ---- option lookup ---- */
@@ -116,7 +116,7 @@ static bool value_set(const struct usage *usage, const struct option_entry *entr
 /* `table` may be NULL. */
 static void entries_add(struct parser *parser, const struct option_entry *table)
 {
-    for (; table != NULL && table->name != NULL; table++) {
+    for (; table != nullptr && table->name != nullptr; table++) {
         parser->entries[parser->count++] = table;
     }
 }
@@ -127,26 +127,26 @@ static const struct option_entry *entry_find(struct parser *parser, const char *
 {
     for (int i = 0; i < parser->count; i++) {
         const struct option_entry *entry = parser->entries[i];
-        if (name == NULL ? entry->letter == letter
+        if (name == nullptr ? entry->letter == letter
                          : strlen(entry->name) == len && memcmp(entry->name, name, len) == 0) {
             parser->is_given[i] = true;
             return entry;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void complain_unknown(const struct parser *parser, const char *option)
 {
-    const char *names[ENTRIES_MAX + 2] = {NULL};
+    const char *names[ENTRIES_MAX + 2] = {nullptr};
     for (int i = 0; i < parser->count; i++) {
         names[i] = parser->entries[i]->name;
     }
     names[parser->count] = "help";
     char name[64];
     (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(option, "="), option);
-    const char *nearest = strncmp(name, "--", 2) == 0 ? options_hint_option(name + 2, names) : NULL;
-    if (nearest != NULL) {
+    const char *nearest = strncmp(name, "--", 2) == 0 ? options_hint_option(name + 2, names) : nullptr;
+    if (nearest != nullptr) {
         command_complain("there is no option %.200s: did you mean --%s? (see baton %s --help)", option, nearest,
                          parser->usage->name);
     } else {
@@ -157,14 +157,14 @@ static void complain_unknown(const struct parser *parser, const char *option)
 static void complain_surplus(const struct parser *parser, const char *text)
 {
     const struct usage *usage = parser->usage;
-    const char *names[ENTRIES_MAX + 1] = {NULL};
+    const char *names[ENTRIES_MAX + 1] = {nullptr};
     for (int i = 0; i < parser->count; i++) {
         names[i] = parser->entries[i]->name;
     }
     const char *option = options_hint_argument(text, names);
-    for (int i = 0; option != NULL && i < parser->count; i++) {
+    for (int i = 0; option != nullptr && i < parser->count; i++) {
         const struct option_entry *entry = parser->entries[i];
-        if (strcmp(entry->name, option) == 0 && entry->value != NULL && !parser->is_given[i]) {
+        if (strcmp(entry->name, option) == 0 && entry->value != nullptr && !parser->is_given[i]) {
             command_complain("\"%.200s\" is one argument too many: did you mean --%s %s? (see baton %s --help)", text,
                              option, entry->value, usage->name);
             return;
@@ -185,7 +185,7 @@ static void print_paragraph(const char *text, size_t len, const char *more, size
     if (asprintf(&joined, "%.*s%s", (int)len, text, more) < 0) {
         abort();
     }
-    for (char *at = joined; (at = strchr(at, '\n')) != NULL;) {
+    for (char *at = joined; (at = strchr(at, '\n')) != nullptr;) {
         *at = ' ';
     }
     text_print_prose(stdout, joined, (struct text_margins){column, indent, HELP_WIDTH});
@@ -200,7 +200,7 @@ static void print_about(const char *text)
     while (*text != 0) {
         size_t indent = strspn(text, " ");
         size_t len = strcspn(text, "\n");
-        while (indent == 0 && len > 0 && text[len] != 0 && strchr("\n ", text[len + 1]) == NULL) {
+        while (indent == 0 && len > 0 && text[len] != 0 && strchr("\n ", text[len + 1]) == nullptr) {
             len += 1 + strcspn(text + len + 1, "\n");
         }
         print_paragraph(text, len, "", 0, indent > 0 ? indent + 2 : 0);
@@ -234,22 +234,22 @@ static void print_example(const char *text)
 static void print_entries(const struct option_entry *entry)
 {
     enum { COLUMN = 26 };
-    for (; entry != NULL && entry->name != NULL; entry++) {
-        if (entry->help == NULL) {
+    for (; entry != nullptr && entry->name != nullptr; entry++) {
+        if (entry->help == nullptr) {
             continue;
         }
         char letter[8] = "    ";
         if (entry->letter != 0) {
             (void)snprintf(letter, sizeof letter, "-%c, ", entry->letter);
         }
-        int len = printf("  %s--%s%s%s", letter, entry->name, entry->value != NULL ? " " : "",
-                         entry->value != NULL ? entry->value : "");
+        int len = printf("  %s--%s%s%s", letter, entry->name, entry->value != nullptr ? " " : "",
+                         entry->value != nullptr ? entry->value : "");
         if (len > COLUMN - 2) {
             len = 0;
             putchar('\n');
         }
         char variable[64] = "";
-        if (entry->variable != NULL) {
+        if (entry->variable != nullptr) {
             (void)snprintf(variable, sizeof variable, " [%s]", entry->variable);
         }
         printf("%*s", COLUMN - len, "");
@@ -261,15 +261,15 @@ static void print_entries(const struct option_entry *entry)
  * starts after the line `after`, or at the top if that is NULL. Returns NULL if there is no further such line. */
 static const char *exit_line(const char *lines, int code, const char *after)
 {
-    const char *line = after == NULL ? lines : strchr(after, '\n');
-    for (; line != NULL && line[0] != 0; line = strchr(line, '\n')) {
+    const char *line = after == nullptr ? lines : strchr(after, '\n');
+    for (; line != nullptr && line[0] != 0; line = strchr(line, '\n')) {
         line += line[0] == '\n';
         bool has_code = line[0] >= '0' && line[0] <= '9';
-        if (code < 0 ? !has_code : has_code && strtol(line, NULL, 10) == code) {
+        if (code < 0 ? !has_code : has_code && strtol(line, nullptr, 10) == code) {
             return line;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Prints the exit codes in ascending order. A subcommand's own text for a code replaces the standard text. */
@@ -287,14 +287,14 @@ static void print_exits(const struct usage *usage)
         {EXIT_DENIED, "77   denied: the API token is missing, unknown or lacks permission", true},
         {EXIT_UNAVAILABLE, "125  the service is unavailable, or the result is unknown", true},
     };
-    const char *own = usage->exits != NULL ? usage->exits : "";
+    const char *own = usage->exits != nullptr ? usage->exits : "";
     for (int code = -1; code <= 255; code++) {
-        const char *line = exit_line(own, code, NULL);
-        for (size_t i = 0; line == NULL && i < sizeof usual / sizeof usual[0]; i++) {
-            bool is_said = !usual[i].is_asking || (usage->common != NULL && !(usage->command_follows && code == 1));
-            line = usual[i].code == code && is_said ? usual[i].text : NULL;
+        const char *line = exit_line(own, code, nullptr);
+        for (size_t i = 0; line == nullptr && i < _Countof(usual); i++) {
+            bool is_said = !usual[i].is_asking || (usage->common != nullptr && !(usage->command_follows && code == 1));
+            line = usual[i].code == code && is_said ? usual[i].text : nullptr;
         }
-        for (; line != NULL; line = exit_line(own, code, line)) {
+        for (; line != nullptr; line = exit_line(own, code, line)) {
             printf("  ");
             print_paragraph(line, strcspn(line, "\n"), "", 2, strlen("  125  "));
         }
@@ -307,7 +307,7 @@ static void print_help(const struct parser *parser)
     printf("usage: baton %s [options]%s%s\n\n", usage->name, usage->arguments[0] != 0 ? " " : "", usage->arguments);
     print_about(usage->about);
     putchar('\n');
-    if (usage->example != NULL) {
+    if (usage->example != nullptr) {
         printf("example:\n");
         print_example(usage->example);
         putchar('\n');
@@ -329,11 +329,11 @@ enum step { STEP_NEXT, STEP_HELP, STEP_WRONG, STEP_REST };
 static enum step entry_take(struct parser *parser, const struct option_entry *entry, const char *value,
                             const char *from)
 {
-    if (entry->flag != NULL) {
+    if (entry->flag != nullptr) {
         *entry->flag = true;
         return STEP_NEXT;
     }
-    if (value == NULL) {
+    if (value == nullptr) {
         command_complain("%s requires a value: %s %s (see baton %s --help)", from, from, entry->value,
                          parser->usage->name);
         return STEP_WRONG;
@@ -346,20 +346,20 @@ static enum step entry_take(struct parser *parser, const struct option_entry *en
 static enum step take_long(struct parser *parser, const char *option, const char *next, bool *used)
 {
     size_t len = strcspn(option + 2, "=");
-    const char *value = option[2 + len] == '=' ? option + 2 + len + 1 : NULL;
+    const char *value = option[2 + len] == '=' ? option + 2 + len + 1 : nullptr;
     if (strcmp(option, "--help") == 0) {
         return STEP_HELP;
     }
     const struct option_entry *entry = entry_find(parser, option + 2, len, 0);
-    if (entry == NULL) {
+    if (entry == nullptr) {
         complain_unknown(parser, option);
         return STEP_WRONG;
     }
-    if (entry->flag != NULL && value != NULL) {
+    if (entry->flag != nullptr && value != nullptr) {
         command_complain("--%s takes no value (see baton %s --help)", entry->name, parser->usage->name);
         return STEP_WRONG;
     }
-    *used = entry->flag == NULL && value == NULL;
+    *used = entry->flag == nullptr && value == nullptr;
     char from[64];
     (void)snprintf(from, sizeof from, "--%s", entry->name);
     return entry_take(parser, entry, *used ? next : value, from);
@@ -369,16 +369,16 @@ static enum step take_long(struct parser *parser, const char *option, const char
 static enum step take_letters(struct parser *parser, const char *option, const char *next, bool *used)
 {
     for (const char *at = option + 1; *at != 0; at++) {
-        const struct option_entry *entry = entry_find(parser, NULL, 0, *at);
-        if (entry == NULL && *at == 'h') {
+        const struct option_entry *entry = entry_find(parser, nullptr, 0, *at);
+        if (entry == nullptr && *at == 'h') {
             return STEP_HELP;
         }
         char from[] = {'-', *at, 0};
-        if (entry == NULL) {
+        if (entry == nullptr) {
             complain_unknown(parser, at == option + 1 ? option : from);
             return STEP_WRONG;
         }
-        bool ends = entry->flag == NULL;
+        bool ends = entry->flag == nullptr;
         *used = ends && at[1] == 0;
         enum step step = entry_take(parser, entry, *used ? next : at + 1, from);
         if (ends || step != STEP_NEXT) {
@@ -436,8 +436,8 @@ static bool variables_take(struct parser *parser)
 {
     for (int i = 0; i < parser->count; i++) {
         const struct option_entry *entry = parser->entries[i];
-        const char *value = parser->is_given[i] || entry->variable == NULL ? NULL : getenv(entry->variable);
-        if (value != NULL && value[0] != 0 && !value_set(parser->usage, entry, value, entry->variable)) {
+        const char *value = parser->is_given[i] || entry->variable == nullptr ? nullptr : getenv(entry->variable);
+        if (value != nullptr && value[0] != 0 && !value_set(parser->usage, entry, value, entry->variable)) {
             return false;
         }
     }
@@ -460,7 +460,7 @@ int options_parse(const struct usage *usage, int argc, char **argv, struct argum
     struct parser parser = {.usage = usage, .arguments = arguments};
     entries_add(&parser, usage->options);
     entries_add(&parser, usage->more_options);
-    if (usage->common != NULL) {
+    if (usage->common != nullptr) {
         common_options(usage->common, parser.common);
         entries_add(&parser, parser.common);
     }
@@ -471,7 +471,7 @@ int options_parse(const struct usage *usage, int argc, char **argv, struct argum
         print_help(&parser);
         return EXIT_DONE;
     }
-    if (step != STEP_NEXT || !variables_take(&parser) || (usage->common != NULL && !common_check(usage->common))) {
+    if (step != STEP_NEXT || !variables_take(&parser) || (usage->common != nullptr && !common_check(usage->common))) {
         return EXIT_USAGE;
     }
     if (arguments->count < parser.least) {
@@ -493,12 +493,12 @@ int options_skip_common(int argc, char **argv)
         const char *text = argv[i];
         bool is_long = text[1] == '-';
         const struct option_entry *entry =
-            entry_find(&parser, is_long ? text + 2 : NULL, is_long ? strcspn(text + 2, "=") : 0, text[1]);
-        if (entry == NULL) {
+            entry_find(&parser, is_long ? text + 2 : nullptr, is_long ? strcspn(text + 2, "=") : 0, text[1]);
+        if (entry == nullptr) {
             return i;
         }
-        bool has_value = is_long ? strchr(text, '=') != NULL : text[2] != 0;
-        i += entry->flag != NULL || has_value ? 1 : 2;
+        bool has_value = is_long ? strchr(text, '=') != nullptr : text[2] != 0;
+        i += entry->flag != nullptr || has_value ? 1 : 2;
     }
     return i < argc ? i : argc;
 }

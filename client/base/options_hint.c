@@ -19,7 +19,7 @@ static const struct hint synonyms[] = {
     {"validate", "check"},     {"test", "check"},      {"file", "config"},      {"config-*", "config"},
     {"schedule", "cron"},      {"interval", "every"},  {"retries", "attempts"}, {"retries", "max-attempts"},
     {"comment", "reason"},     {"message", "reason"},  {"write-out", "json"},   {"format", "json"},
-    {"tail", "follow"},        {NULL, NULL},
+    {"tail", "follow"},        {nullptr, nullptr},
 };
 
 /* What the values of options look like. */
@@ -42,20 +42,20 @@ static const struct hint values[] = {
     {"[0-9][0-9]", "slots"},
     {"* *", "reason"},
     {"* *", "message"},
-    {NULL, NULL},
+    {nullptr, nullptr},
 };
 
 static bool is_listed(const char *name, const char *const *names)
 {
-    while (*names != NULL && strcmp(*names, name) != 0) {
+    while (*names != nullptr && strcmp(*names, name) != 0) {
         names++;
     }
-    return *names != NULL;
+    return *names != nullptr;
 }
 
 static const char *hint_find(const struct hint *hint, const char *text, const char *const *names)
 {
-    while (hint->pattern != NULL && (fnmatch(hint->pattern, text, 0) != 0 || !is_listed(hint->option, names))) {
+    while (hint->pattern != nullptr && (fnmatch(hint->pattern, text, 0) != 0 || !is_listed(hint->option, names))) {
         hint++;
     }
     return hint->option;
@@ -64,7 +64,7 @@ static const char *hint_find(const struct hint *hint, const char *text, const ch
 const char *options_hint_option(const char *text, const char *const *names)
 {
     const char *option = hint_find(synonyms, text, names);
-    return option != NULL ? option : options_hint_typo(text, names);
+    return option != nullptr ? option : options_hint_typo(text, names);
 }
 
 const char *options_hint_argument(const char *text, const char *const *names)

@@ -53,10 +53,10 @@ static bool is_swapped(const char *text, const char *name)
 /* `most` is the largest distance that counts as similar. */
 static const char *nearest_within(const char *text, const char *const *names, size_t most)
 {
-    const char *nearest = NULL;
+    const char *nearest = nullptr;
     const size_t len = strlen(text);
     size_t least = most + 1;
-    for (; *names != NULL; names++) {
+    for (; *names != nullptr; names++) {
         size_t cost = is_swapped(text, *names) ? 1 : distance(text, *names);
         if (cost > 1 && len >= 2 && is_shortened(text, *names)) {
             cost = strncmp(text, *names, len) == 0 ? 1 : most;
@@ -79,5 +79,5 @@ const char *options_nearest(const char *text, const char *const *names)
 const char *options_hint_typo(const char *text, const char *const *names)
 {
     const size_t len = strlen(text);
-    return len < 2 ? NULL : nearest_within(text, names, len < 8 ? 1 : 2);
+    return len < 2 ? nullptr : nearest_within(text, names, len < 8 ? 1 : 2);
 }

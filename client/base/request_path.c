@@ -12,7 +12,7 @@ char *request_path(const char *before, const char *name, const char *after)
 {
     char *escaped = baton_call_escape(name);
     char *path;
-    if (escaped == NULL || asprintf(&path, "%s%s%s", before, escaped, after) < 0) {
+    if (escaped == nullptr || asprintf(&path, "%s%s%s", before, escaped, after) < 0) {
         abort();
     }
     free(escaped);
@@ -21,13 +21,13 @@ char *request_path(const char *before, const char *name, const char *after)
 
 char *request_query(char *path, const char *key, const char *value)
 {
-    if (value == NULL) {
+    if (value == nullptr) {
         return path;
     }
     char *escaped = baton_call_escape(value);
     char *longer;
-    char mark = strchr(path, '?') == NULL ? '?' : '&';
-    if (escaped == NULL || asprintf(&longer, "%s%c%s=%s", path, mark, key, escaped) < 0) {
+    char mark = strchr(path, '?') == nullptr ? '?' : '&';
+    if (escaped == nullptr || asprintf(&longer, "%s%c%s=%s", path, mark, key, escaped) < 0) {
         abort();
     }
     free(escaped);
@@ -39,7 +39,7 @@ char *request_query_number(char *path, const char *key, uint64_t value)
 {
     char number[32];
     (void)snprintf(number, sizeof number, "%" PRIu64, value);
-    return request_query(path, key, value != OPTION_ABSENT ? number : NULL);
+    return request_query(path, key, value != OPTION_ABSENT ? number : nullptr);
 }
 
 bool request_is_not_found(const struct baton_result *result)

@@ -20,7 +20,7 @@ bool status_page_lists_health(const json_t *page, const char *node)
     const json_t *listed = json_object_get(json_object_get(page, "member_health"), "listed");
     for (size_t i = 0; i < json_array_size(listed); i++) {
         const char *name = json_string_value(json_array_get(listed, i));
-        if (name != NULL && strcmp(name, node) == 0) {
+        if (name != nullptr && strcmp(name, node) == 0) {
             return true;
         }
     }
@@ -30,7 +30,7 @@ bool status_page_lists_health(const json_t *page, const char *node)
 bool status_page_lists_all_health(const json_t *page)
 {
     const json_t *missing = json_object_get(json_object_get(page, "member_health"), "missing");
-    return missing != NULL && json_array_size(missing) == 0;
+    return missing != nullptr && json_array_size(missing) == 0;
 }
 
 /* Whether `entries` already contain this reason from the GET /health response of `node`. Several nodes may report the
@@ -84,7 +84,7 @@ static json_t *command_for_people(json_t *command)
         const char *everyday;
     } forms[] = {{"baton firings ", "baton history "}, {"baton runs ", "baton history "}};
     const char *line = json_string_value(command);
-    for (size_t i = 0; line != NULL && i < sizeof forms / sizeof forms[0]; i++) {
+    for (size_t i = 0; line != nullptr && i < _Countof(forms); i++) {
         size_t len = strlen(forms[i].low_level);
         if (strncmp(line, forms[i].low_level, len) == 0) {
             return json_sprintf("%s%s", forms[i].everyday, line + len);
@@ -107,12 +107,12 @@ bool status_message_has_output(const char *reason, const char *message)
     bool has_own_line = strcmp(reason, "exit_code") != 0 ||
                         strncmp(message, RUN_CHILDREN_NOTE, strlen(RUN_CHILDREN_NOTE)) == 0 ||
                         strncmp(message, RUN_SIGNAL_MESSAGE, strcspn(RUN_SIGNAL_MESSAGE, "%")) == 0;
-    return has_own_line ? strchr(message, '\n') != NULL : message[0] != 0;
+    return has_own_line ? strchr(message, '\n') != nullptr : message[0] != 0;
 }
 
 void status_locate_output(const char *host, const char *agent_job, char *text, size_t size)
 {
-    if (agent_job == NULL) {
+    if (agent_job == nullptr) {
         (void)snprintf(text, size, "Any output is on %s.", host);
         return;
     }

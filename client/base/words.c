@@ -7,19 +7,19 @@
 
 void words_add(struct words *words, const char *format, ...)
 {
-    char *word = NULL;
+    char *word = nullptr;
     va_list arguments;
     va_start(arguments, format);
     int len = vasprintf(&word, format, arguments);
     va_end(arguments);
-    char **list = len >= 0 ? reallocarray((void *)words->list, words->count + 2, sizeof *list) : NULL;
-    if (list == NULL) {
-        free(len >= 0 ? word : NULL);
+    char **list = len >= 0 ? reallocarray((void *)words->list, words->count + 2, sizeof *list) : nullptr;
+    if (list == nullptr) {
+        free(len >= 0 ? word : nullptr);
         words->is_broken = true;
         return;
     }
     list[words->count++] = word;
-    list[words->count] = NULL;
+    list[words->count] = nullptr;
     words->list = list;
 }
 
@@ -31,12 +31,12 @@ const char *words_get(const struct words *words, const char *name)
             return words->list[i] + len + 1;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void words_set_if_absent(struct words *words, const char *variable)
 {
-    if (words_get(words, variable) == NULL) {
+    if (words_get(words, variable) == nullptr) {
         words_add(words, "%s", variable);
     }
 }

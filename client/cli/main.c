@@ -16,7 +16,7 @@
 
 /* The subcommands, in the order in which `--help` lists them. An entry with an empty name is a heading. */
 static const struct command commands[] = {
-    {"", "everyday commands", NULL},
+    {"", "everyday commands", nullptr},
     {"status", "show the problems of jobs, hosts and the cluster, or one job", fleet_status},
     {"history", "list a job's firings and who changed it, or summarize all jobs", fleet_history},
     {"report", "list each host's last success and reboot in rolling jobs", fleet_report},
@@ -31,7 +31,7 @@ static const struct command commands[] = {
     {"hosts", "list the hosts that run an agent, or show one", fleet_hosts},
     {"drain", "keep new jobs off a host", fleet_drain},
     {"undrain", "end a drain", fleet_undrain},
-    {"", "job and host commands", NULL},
+    {"", "job and host commands", nullptr},
     {"agent", "run jobs on a timetable, each firing on one host", command_agent},
     {"run", "run a command under a lock; stop it if the lock is lost", command_run},
     {"adopt", "move lines of this host's crontabs from cron to an agent", command_adopt},
@@ -40,7 +40,7 @@ static const struct command commands[] = {
     {"group", "manage concurrency groups: set, get, list, rm", command_group},
     {"host", "manage hosts: rm", command_host},
     {"watch", "stream events", command_watch},
-    {"", "cluster and setup commands", NULL},
+    {"", "cluster and setup commands", nullptr},
     {"cluster", "show the leader and the status of each member", command_cluster},
     {"health", "check whether a node can serve requests", command_health},
     {"member", "manage cluster members: rm, sync", command_member},
@@ -50,7 +50,7 @@ static const struct command commands[] = {
     {"setup", "install a bundle for a job host or the admin", command_setup},
     {"service", "run the agent or notifier that setup installed, without systemd", command_service},
     {"token", "create API tokens: new", command_token},
-    {"", "low-level and lock commands", NULL},
+    {"", "low-level and lock commands", nullptr},
     {"acquire", "acquire a lock and print its fencing token, for shell scripts", command_acquire},
     {"renew", "extend a lock", command_renew},
     {"release", "release a lock and report the job's outcome", command_release},
@@ -63,7 +63,7 @@ static const struct command commands[] = {
     {"freezes", "list active and planned pauses", command_freezes},
     {"firings", "like history, but only firings, with columns for scripts", command_firings},
     {"runs", "like history, but only runs, with columns for scripts", command_runs},
-    {NULL, NULL, NULL},
+    {nullptr, nullptr, nullptr},
 };
 
 /* Opens /dev/null in place of a closed standard input, output or error. Otherwise the next file or connection would get

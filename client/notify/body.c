@@ -10,13 +10,13 @@ static const struct {
     const char *name;
     size_t text_bytes;
 } formats[BODY_FORMATS] = {
-    [BODY_MAIL] = {NULL, 60000},
+    [BODY_MAIL] = {nullptr, 60000},
     [BODY_SLACK] = {"slack", 4000},              /* Slack's recommended limit; Mattermost allows more */
     [BODY_DISCORD] = {"discord", 2000},          /* Discord allows 2,000 characters */
     [BODY_TEAMS] = {"teams", 12000},             /* Teams allows 28 KB, and encoding may double the text */
     [BODY_GOOGLE_CHAT] = {"google-chat", 15000}, /* the limit is 32,000 bytes; encoding may double the text */
     [BODY_TEXT] = {"text", 4000},                /* ntfy allows 4,096 bytes */
-    [BODY_WORKFLOW] = {NULL, 12000},             /* the larger of the limits of Teams and Slack */
+    [BODY_WORKFLOW] = {nullptr, 12000},             /* the larger of the limits of Teams and Slack */
 };
 
 /* The services that need another format than Slack's, by the domain and path of their webhook URLs. Office 365
@@ -34,7 +34,7 @@ static const struct {
 bool body_format_parse(const char *name, enum body_format *format)
 {
     for (*format = 0; *format < BODY_FORMATS; ++*format) {
-        if (formats[*format].name != NULL && strcmp(name, formats[*format].name) == 0) {
+        if (formats[*format].name != nullptr && strcmp(name, formats[*format].name) == 0) {
             return true;
         }
     }
@@ -51,7 +51,7 @@ static bool host_is_in(const char *host, size_t len, const char *domain)
 
 static const char *url_authority(const char *url)
 {
-    return strstr(url, "://") != NULL ? strstr(url, "://") + 3 : url;
+    return strstr(url, "://") != nullptr ? strstr(url, "://") + 3 : url;
 }
 
 static bool url_has_path(const char *url, const char *pattern)
@@ -69,9 +69,9 @@ enum body_format body_format_of_url(const char *url)
     const char *host = url_authority(url);
     const char *end = host + strcspn(host, "/?#");
     const char *credentials_end = memrchr(host, '@', (size_t)(end - host));
-    host = credentials_end != NULL ? credentials_end + 1 : host;
+    host = credentials_end != nullptr ? credentials_end + 1 : host;
     enum body_format format = BODY_SLACK;
-    for (size_t i = 0; i < sizeof services / sizeof *services; i++) {
+    for (size_t i = 0; i < _Countof(services); i++) {
         if (host_is_in(host, strcspn(host, ":/?#"), services[i].host) && url_has_path(url, services[i].path)) {
             format = services[i].format;
         }
@@ -84,7 +84,7 @@ bool body_retry_after_is_ms(const char *url, enum body_format format, const char
 {
     bool is_discord = format == BODY_DISCORD || body_format_of_url(url) == BODY_DISCORD || url_has_path(url, "*/slack");
     bool is_before_v8 = url_has_path(url, "*/api/webhooks/*/*") || url_has_path(url, "*/api/v[1-7]/webhooks/*/*");
-    json_t *refusal = json_loads(response, 0, NULL);
+    json_t *refusal = json_loads(response, 0, nullptr);
     bool is_from_api = json_is_number(json_object_get(refusal, "retry_after"));
     json_decref(refusal);
     return is_discord && is_before_v8 && is_from_api;
@@ -137,8 +137,8 @@ static json_t *json_body(enum body_format format, const char *text, json_t *chan
 char *body_render(enum body_format format, const char *text, json_t *changes, size_t total)
 {
     json_t *object =
-        format == BODY_MAIL || format == BODY_TEXT ? NULL : allocated(json_body(format, text, changes, total));
-    char *body = allocated(object != NULL ? json_dumps(object, JSON_COMPACT) : strdup(text));
+        format == BODY_MAIL || format == BODY_TEXT ? nullptr : allocated(json_body(format, text, changes, total));
+    char *body = allocated(object != nullptr ? json_dumps(object, JSON_COMPACT) : strdup(text));
     json_decref(object);
     json_decref(changes);
     return body;
@@ -146,8 +146,8 @@ char *body_render(enum body_format format, const char *text, json_t *changes, si
 
 char *body_merge(char *first, char *second)
 {
-    json_t *object = allocated(json_loads(first, 0, NULL));
-    json_t *more = allocated(json_loads(second, 0, NULL));
+    json_t *object = allocated(json_loads(first, 0, nullptr));
+    json_t *more = allocated(json_loads(second, 0, nullptr));
     json_object_update(object, more);
     char *body = allocated(json_dumps(object, JSON_COMPACT));
     json_decref(more);

@@ -75,7 +75,7 @@ static bool has_stopped_succeeding(const struct subject *job)
 static void pattern_of_job(const char *id, const struct subject *job, char pattern[BATON_NAME_MAX + 1])
 {
     pattern_of(id, pattern);
-    if (has_stopped_succeeding(job) && strpbrk(pattern, LETTERS) == NULL) {
+    if (has_stopped_succeeding(job) && strpbrk(pattern, LETTERS) == nullptr) {
         (void)snprintf(pattern, BATON_NAME_MAX + 1, "%s", id);
     }
 }
@@ -97,18 +97,18 @@ static const char *bulk_summary_name(const struct bulk *bulk, const char *patter
 {
     char key[SUBJECT_KEY_BYTES];
     (void)snprintf(key, sizeof key, "%c%s", SUBJECT_CLUSTER, pattern);
-    bool is_recorded = key_is_summary(key) && record_find(bulk->record, key) != NULL;
+    bool is_recorded = key_is_summary(key) && record_find(bulk->record, key) != nullptr;
     if (is_recorded || count_of(bulk->patterns, pattern) > BULK_PATTERN_IDS) {
         return pattern;
     }
-    return count_of(bulk->kinds, kind) > BULK_KIND_IDS ? "*" : NULL;
+    return count_of(bulk->kinds, kind) > BULK_KIND_IDS ? "*" : nullptr;
 }
 
 /* Counts an id under its pattern and its kind, unless a summary already covers it. So once a kind is frequent, its ids
  * add no more patterns, which bounds the memory. */
 static void bulk_count(struct bulk *bulk, const char *pattern, const char *kind)
 {
-    if (bulk_summary_name(bulk, pattern, kind) == NULL) {
+    if (bulk_summary_name(bulk, pattern, kind) == nullptr) {
         count_increment(bulk->patterns, pattern);
         count_increment(bulk->kinds, kind);
     }
@@ -183,7 +183,7 @@ static bool bulk_keeps_job(struct bulk *bulk, const json_t *job, bool is_second_
 {
     const char *id = result_string(job, "id");
     struct subject subject = subject_of_job(job);
-    if (subject.is_in_use || result_string(job, "source")[0] != 0 || json_object_get(bulk->kept, id) != NULL) {
+    if (subject.is_in_use || result_string(job, "source")[0] != 0 || json_object_get(bulk->kept, id) != nullptr) {
         return true;
     }
     char pattern[BATON_NAME_MAX + 1];
@@ -192,7 +192,7 @@ static bool bulk_keeps_job(struct bulk *bulk, const json_t *job, bool is_second_
     (void)snprintf(kind, sizeof kind, "%s %s %s", has_stopped_succeeding(&subject) ? "ordinary" : "new",
                    strcmp(pattern, id) == 0 ? "plain" : "numbered",
                    result_string(json_object_get(job, "last_problem"), "reason"));
-    bool is_recorded = record_find_job(bulk->record, id) != NULL;
+    bool is_recorded = record_find_job(bulk->record, id) != nullptr;
     bool is_repeated = is_second_list && subject.shows_problem;
     if (!is_recorded || !is_repeated) {
         bulk_count(bulk, pattern, kind);
@@ -202,12 +202,12 @@ static bool bulk_keeps_job(struct bulk *bulk, const json_t *job, bool is_second_
         return true;
     }
     const char *name = bulk_summary_name(bulk, pattern, kind);
-    if (name == NULL) {
+    if (name == nullptr) {
         json_object_set_new(bulk->kept, id, json_string(kind));
     } else if (!is_repeated) {
         summary_add(bulk_summary(bulk, name), id, &subject);
     }
-    return name == NULL;
+    return name == nullptr;
 }
 
 /* Copies the problems in `from` to `to`, except those of summarized jobs. A problem that affects several jobs is always
@@ -218,7 +218,7 @@ static void bulk_copy_problems(struct bulk *bulk, const json_t *from, json_t *to
         json_t *problem = json_array_get(from, i);
         bool is_covered = result_has_string(problem, "kind", "job") &&
                           json_array_size(json_object_get(problem, "jobs")) <= 1 &&
-                          json_object_get(bulk->covered, result_string(problem, "name")) != NULL;
+                          json_object_get(bulk->covered, result_string(problem, "name")) != nullptr;
         if (!is_covered) {
             json_array_append(to, problem);
         }
@@ -230,13 +230,13 @@ void bulk_add_page(struct bulk *bulk, const json_t *page, json_t *problems)
     const json_t *jobs = json_object_get(page, "jobs");
     for (size_t i = 0; i < json_array_size(jobs); i++) {
         const json_t *job = json_array_get(jobs, i);
-        if (bulk_keeps_job(bulk, job, problems == NULL)) {
+        if (bulk_keeps_job(bulk, job, problems == nullptr)) {
             observation_add_job(bulk->observation, job);
         } else {
             json_object_set_new(bulk->covered, result_string(job, "id"), json_null());
         }
     }
-    if (problems != NULL) {
+    if (problems != nullptr) {
         bulk_copy_problems(bulk, json_object_get(page, "problems"), problems);
     }
     json_object_clear(bulk->covered);
@@ -248,18 +248,18 @@ static bool bulk_take_subject(void *context, const struct subject *subject)
 {
     struct bulk *bulk = context;
     const char *id = subject->key + 1;
-    const char *kind = subject->key[0] == SUBJECT_JOB ? json_string_value(json_object_get(bulk->kept, id)) : NULL;
-    if (kind == NULL) {
+    const char *kind = subject->key[0] == SUBJECT_JOB ? json_string_value(json_object_get(bulk->kept, id)) : nullptr;
+    if (kind == nullptr) {
         return false;
     }
     char pattern[BATON_NAME_MAX + 1];
     pattern_of_job(id, subject, pattern);
     const char *name = bulk_summary_name(bulk, pattern, kind);
-    if (name != NULL) {
+    if (name != nullptr) {
         summary_add(bulk_summary(bulk, name), id, subject);
         json_object_set_new(bulk->covered, id, json_null());
     }
-    return name != NULL;
+    return name != nullptr;
 }
 
 void bulk_finish(struct bulk *bulk, json_t *problems)

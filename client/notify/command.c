@@ -67,7 +67,7 @@ static int notify_parse(struct notify_options *given, int argc, char **argv)
          .variable = "BATON_NOTIFY_DASHBOARD_URL"},
         {"send-timeout", 0, "DUR", "for one attempt (default: 10s for a URL, 30s for the command)",
          .duration_ms = &given->send_timeout_ms, .variable = "BATON_NOTIFY_SEND_TIMEOUT"},
-        {"test", 0, NULL, "send a sample to each receiver, and exit", .flag = &given->is_test},
+        {"test", 0, nullptr, "send a sample to each receiver, and exit", .flag = &given->is_test},
         {0},
     };
     const struct usage usage = {
@@ -90,24 +90,24 @@ static int notify_parse(struct notify_options *given, int argc, char **argv)
 static bool is_dashboard_url(const char *url)
 {
     return (strncmp(url, "http://", 7) == 0 || strncmp(url, "https://", 8) == 0) &&
-           name_is_printable(url, BATON_NAME_MAX) && strpbrk(url, "@<>&?#|`") == NULL;
+           name_is_printable(url, BATON_NAME_MAX) && strpbrk(url, "@<>&?#|`") == nullptr;
 }
 
 /* Validates the options. Returns an error message, or NULL if they are valid. */
 static const char *notify_fault(const struct notify_options *given, const char *name)
 {
-    if (given->webhook_file == NULL && given->command == NULL) {
+    if (given->webhook_file == nullptr && given->command == nullptr) {
         return "there is no receiver: give --webhook-file, --command or both";
     }
-    if ((given->webhook_file != NULL && strstr(given->webhook_file, "://") != NULL) ||
-        (given->heartbeat_file != NULL && strstr(given->heartbeat_file, "://") != NULL)) {
+    if ((given->webhook_file != nullptr && strstr(given->webhook_file, "://") != nullptr) ||
+        (given->heartbeat_file != nullptr && strstr(given->heartbeat_file, "://") != nullptr)) {
         return "the URL is a secret: write it into a file, and give that file's name";
     }
     enum body_format format;
-    if (given->format != NULL && !body_format_parse(given->format, &format)) {
+    if (given->format != nullptr && !body_format_parse(given->format, &format)) {
         return "--format is slack, discord, teams, google-chat or text";
     }
-    if (given->prefix != NULL && !name_is_schedule(given->prefix)) {
+    if (given->prefix != nullptr && !name_is_schedule(given->prefix)) {
         return "--prefix is the beginning of job ids, such as billing. (without *)";
     }
     if (!name_is_schedule(name)) {
@@ -120,24 +120,24 @@ static const char *notify_fault(const struct notify_options *given, const char *
         (given->send_timeout_ms == 0 || given->send_timeout_ms > SEND_TIMEOUT_MAX_MS)) {
         return "--send-timeout must be between 1ms and 10m";
     }
-    if (given->dashboard != NULL && !is_dashboard_url(given->dashboard)) {
+    if (given->dashboard != nullptr && !is_dashboard_url(given->dashboard)) {
         return "--dashboard-url is a URL without credentials or a query, such as https://baton.example.org";
     }
-    return NULL;
+    return nullptr;
 }
 
 static void notify_set_up(struct notifier_setup *setup, const struct notify_options *given, const char *dashboard)
 {
     static const enum log_level levels[] = {
         [BATON_DEBUG] = LOG_DEBUG, [BATON_INFO] = LOG_INFO, [BATON_WARNING] = LOG_WARNING, [BATON_ERROR] = LOG_ERROR};
-    bool has_level = given->common.log_level_text != NULL || given->common.verbose;
+    bool has_level = given->common.log_level_text != nullptr || given->common.verbose;
     setup->log.level = has_level ? levels[given->common.log_level] : LOG_INFO;
     setup->prefix = given->prefix;
-    setup->has_dashboard_url = given->dashboard != NULL;
+    setup->has_dashboard_url = given->dashboard != nullptr;
     setup->rules = (struct rules){given->after,
                                   (int64_t)given->settle_ms,
                                   (int64_t)given->remind_ms,
-                                  {given->webhook_file != NULL, given->command != NULL}};
+                                  {given->webhook_file != nullptr, given->command != nullptr}};
     bool has_timeout = given->send_timeout_ms != OPTION_ABSENT;
     uint64_t timeout_ms = has_timeout ? given->send_timeout_ms : WEBHOOK_TIMEOUT_MS;
     setup->receivers[RECEIVER_WEBHOOK] = (struct receiver){.name = "webhook",
@@ -145,7 +145,7 @@ static void notify_set_up(struct notifier_setup *setup, const struct notify_opti
                                                            .timeout_ms = timeout_ms,
                                                            .format = {.dashboard = dashboard, .body = BODY_SLACK}};
     struct receiver *webhook = &setup->receivers[RECEIVER_WEBHOOK];
-    webhook->has_format = given->format != NULL && body_format_parse(given->format, &webhook->format.body);
+    webhook->has_format = given->format != nullptr && body_format_parse(given->format, &webhook->format.body);
     setup->receivers[RECEIVER_COMMAND] = (struct receiver){.name = "command",
                                                            .command = given->command,
                                                            .timeout_ms = has_timeout ? timeout_ms : COMMAND_TIMEOUT_MS,
@@ -157,7 +157,7 @@ static void notify_set_up(struct notifier_setup *setup, const struct notify_opti
 static bool receiver_check(struct receiver *receiver)
 {
     char url[SECRET_BYTES_MAX + 1];
-    bool is_usable = receiver->url_file == NULL || webhook_read_url(receiver, url);
+    bool is_usable = receiver->url_file == nullptr || webhook_read_url(receiver, url);
     explicit_bzero(url, sizeof url);
     if (!is_usable) {
         command_complain("%s", receiver->attempt.error);
@@ -170,7 +170,7 @@ static int notify_test(struct notifier_setup *setup)
     struct receiver *receivers[] = {&setup->receivers[RECEIVER_WEBHOOK], &setup->receivers[RECEIVER_COMMAND],
                                     &setup->heartbeat};
     int code = EXIT_DONE;
-    for (size_t i = 0; i < sizeof receivers / sizeof receivers[0]; i++) {
+    for (size_t i = 0; i < _Countof(receivers); i++) {
         struct receiver *receiver = receivers[i];
         if (!receiver_is_configured(receiver)) {
             continue;
@@ -196,7 +196,7 @@ static int notify_connect(struct notify_options *given, struct baton **client)
     common->timeout_ms = common->timeout_ms != 0 ? common->timeout_ms : SERVICE_TIMEOUT_MS;
     int code = common_open(common, client);
     if (code == OPTIONS_GO_ON && common->log_level != BATON_DEBUG) {
-        (*client)->log = NULL;
+        (*client)->log = nullptr;
     }
     return code;
 }
@@ -209,10 +209,10 @@ int command_notify(int argc, char **argv)
         return code;
     }
     char name[BATON_NAME_MAX + 2];
-    (void)snprintf(name, sizeof name, "%sbaton.notify", given.prefix != NULL ? given.prefix : "");
-    struct notifier_setup setup = {.name = given.name != NULL ? given.name : name};
+    (void)snprintf(name, sizeof name, "%sbaton.notify", given.prefix != nullptr ? given.prefix : "");
+    struct notifier_setup setup = {.name = given.name != nullptr ? given.name : name};
     const char *fault = notify_fault(&given, setup.name);
-    if (fault != NULL) {
+    if (fault != nullptr) {
         command_complain("%s", fault);
         return EXIT_USAGE;
     }
@@ -222,7 +222,7 @@ int command_notify(int argc, char **argv)
     }
     char dashboard[CLIENT_URL_MAX + 1];
     (void)snprintf(dashboard, sizeof dashboard, "%s",
-                   given.dashboard != NULL ? given.dashboard : setup.client->endpoints[0].url);
+                   given.dashboard != nullptr ? given.dashboard : setup.client->endpoints[0].url);
     for (size_t len = strlen(dashboard); len > 0 && dashboard[len - 1] == '/'; len--) {
         dashboard[len - 1] = 0;
     }

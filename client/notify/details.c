@@ -32,7 +32,7 @@ static uint64_t last_series(const json_t *job)
         const char *state = result_string(item, "state");
         bool is_problem = strcmp(state, "failed") == 0 || strcmp(state, "missed") == 0;
         uint64_t count;
-        if (text_of(item, "host") != NULL &&
+        if (text_of(item, "host") != nullptr &&
             (!result_has_string(item, "host", host) || result_has_string(item, "reason", "drained"))) {
             continue;
         }
@@ -65,27 +65,27 @@ static const char *output_of(const json_t *run)
         return result_nonempty(message);
     }
     const char *end = strchr(message, '\n');
-    return end != NULL ? end + 1 : NULL;
+    return end != nullptr ? end + 1 : nullptr;
 }
 
 static json_t *job_details(const json_t *job, const struct subject *subject)
 {
-    const json_t *cause = subject->shows_problem ? json_object_get(job, "cause") : NULL;
-    const json_t *run = NULL;
-    const char *round = NULL;
+    const json_t *cause = subject->shows_problem ? json_object_get(job, "cause") : nullptr;
+    const json_t *run = nullptr;
+    const char *round = nullptr;
     if (subject->problem == PROBLEM_STUCK) {
         run = lock_of(json_object_get(job, "holders"), result_string(cause, "holder"));
         round = text_of(json_object_get(job, "round"), "text");
-    } else if (subject->problem == PROBLEM_FAILING && (cause == NULL || status_cause_is_last_problem(job))) {
+    } else if (subject->problem == PROBLEM_FAILING && (cause == nullptr || status_cause_is_last_problem(job))) {
         run = json_object_get(job, "last_problem");
         round = text_of(run, "round");
     }
-    const char *reason = cause != NULL ? text_of(cause, "code") : text_of(run, "reason");
-    const char *host = text_of(cause, "holder") != NULL ? text_of(cause, "holder") : text_of(run, "holder");
+    const char *reason = cause != nullptr ? text_of(cause, "code") : text_of(run, "reason");
+    const char *host = text_of(cause, "holder") != nullptr ? text_of(cause, "holder") : text_of(run, "holder");
     json_t *exit_code = json_object_get(run, "exit_code");
     return json_pack("{s:s*, s:s*, s:s*, s:s*, s:O*, s:s*, s:s*, s:s*, s:s*}", "reason", reason, "text",
                      text_of(cause, "text"), "firing", text_of(run, "occurrence"), "host", host, "exit_code",
-                     json_is_integer(exit_code) ? exit_code : NULL, "output", output_of(run), "round", round, "source",
+                     json_is_integer(exit_code) ? exit_code : nullptr, "output", output_of(run), "round", round, "source",
                      text_of(job, "source"), "description", text_of(job, "description"));
 }
 
@@ -96,12 +96,12 @@ static char *observation_note_culprit(struct observation *observation, const jso
 {
     const json_t *cause = json_object_get(job, "cause");
     const char *host = text_of(cause, "holder");
-    bool is_gone = text_of(cause, "agent") != NULL;
-    if (host == NULL || (!is_gone && text_of(job, "source") == NULL)) {
-        return NULL;
+    bool is_gone = text_of(cause, "agent") != nullptr;
+    if (host == nullptr || (!is_gone && text_of(job, "source") == nullptr)) {
+        return nullptr;
     }
     if (is_gone && result_has_string(cause, "code", "unverified")) {
-        observation->unreturned = observation->unreturned != NULL ? observation->unreturned : json_object();
+        observation->unreturned = observation->unreturned != nullptr ? observation->unreturned : json_object();
         json_object_set_new(observation->unreturned, host, json_null());
     }
     return allocated(strdup(host));
@@ -202,8 +202,8 @@ static json_t *presence_details(const json_t *object, const char *host, const st
 {
     char text[128];
     (void)snprintf(text, sizeof text, "No heartbeat since %.19sZ", result_string(object, "last_seen_at"));
-    bool has_text = subject->shows_problem && text_of(object, "last_seen_at") != NULL;
-    return json_pack("{s:s, s:s*}", "host", host, "text", has_text ? text : NULL);
+    bool has_text = subject->shows_problem && text_of(object, "last_seen_at") != nullptr;
+    return json_pack("{s:s, s:s*}", "host", host, "text", has_text ? text : nullptr);
 }
 
 static bool agents_went_down_together(const json_t *agents, int64_t last_down_ms)
@@ -222,7 +222,7 @@ void observation_add_host(struct observation *observation, const json_t *host)
 {
     const char *name = result_string(host, "name");
     const json_t *agents = json_object_get(host, "agents");
-    bool is_rebooting = text_of(host, "phase") != NULL;
+    bool is_rebooting = text_of(host, "phase") != nullptr;
     bool is_idle = json_is_true(json_object_get(host, "idle"));
     struct subject whole = presence_of(host, is_rebooting, is_idle);
     whole.is_in_use = json_integer_value(json_object_get(host, "job_count")) > 0;

@@ -80,7 +80,7 @@ static bool has_failed_often_enough(const struct subject *subject, const struct 
 static bool is_halted_by_another_host(const struct episode *episode, const struct episode_input *input)
 {
     const char *culprit = input->subject->culprit;
-    return input->has_new_halt && culprit != NULL && episode->culprit != NULL && strcmp(culprit, episode->culprit) != 0;
+    return input->has_new_halt && culprit != nullptr && episode->culprit != nullptr && strcmp(culprit, episode->culprit) != 0;
 }
 
 static void episode_observe_broken(struct episode *episode, const struct rules *rules,
@@ -194,7 +194,7 @@ static void episode_observe_absence(struct episode *episode, const struct observ
 
 void episode_update(struct episode *episode, const struct rules *rules, const struct episode_input *input)
 {
-    if (input->subject != NULL) {
+    if (input->subject != nullptr) {
         episode_observe(episode, rules, input);
     } else {
         episode_observe_absence(episode, input->observation);
@@ -202,7 +202,7 @@ void episode_update(struct episode *episode, const struct rules *rules, const st
     if (episode_is_removal(episode)) {
         /* A subject in STATE_GONE comes from the service's report of its removal (lapses.h, removals.h), which may be
          * out of date. So the episode stays silent until the next observation has looked the subject up. */
-        bool is_event = input->subject != NULL && input->subject->state == STATE_GONE;
+        bool is_event = input->subject != nullptr && input->subject->state == STATE_GONE;
         episode->state = is_event ? STATE_SILENT : STATE_GONE;
     }
     if (episode->state != STATE_BROKEN) {

@@ -41,7 +41,7 @@ struct lapses {
  * probably being retired, and is added to `retired`. A later observation looks the host up to confirm that. */
 static void lapses_check_host(struct lapses *lapses, const char *host, int64_t at_ms)
 {
-    if (json_object_get(lapses->leaving, host) != NULL && at_ms - lapses->removed_ms <= TOGETHER_MS) {
+    if (json_object_get(lapses->leaving, host) != nullptr && at_ms - lapses->removed_ms <= TOGETHER_MS) {
         json_object_set_new(lapses->retired, host, json_integer(at_ms));
     }
 }
@@ -51,7 +51,7 @@ static const char *participant_host_of(const json_t *event)
 {
     const char *id = result_string(event, "schedule_id");
     size_t job_len = strlen(result_string(event, "job"));
-    return job_len > 0 && job_len < strlen(id) ? id + job_len + 1 : NULL;
+    return job_len > 0 && job_len < strlen(id) ? id + job_len + 1 : nullptr;
 }
 
 static void lapses_add_removal(struct lapses *lapses, const json_t *event)
@@ -61,7 +61,7 @@ static void lapses_add_removal(struct lapses *lapses, const json_t *event)
     }
     lapses->removed_ms = instant_of(event, "at");
     const char *host = participant_host_of(event);
-    if (host != NULL) {
+    if (host != nullptr) {
         lapses_check_host(lapses, host, lapses->removed_ms);
         json_object_set_new(lapses->leaving, host, json_null());
     }
@@ -72,8 +72,8 @@ static bool lapses_on_event(void *context, const char *kind, const char *id, con
     (void)kind;
     (void)id;
     struct lapses *lapses = context;
-    bool may_matter = strstr(data, "\"deleted\":true") != NULL || strstr(data, "\"forgotten\"") != NULL;
-    json_t *event = may_matter ? json_loads(data, 0, NULL) : NULL;
+    bool may_matter = strstr(data, "\"deleted\":true") != nullptr || strstr(data, "\"forgotten\"") != nullptr;
+    json_t *event = may_matter ? json_loads(data, 0, nullptr) : nullptr;
     bool is_of_host = result_has_string(event, "state", "forgotten");
     bool is_deletion = is_of_host || json_is_true(json_object_get(event, "deleted"));
     if (!is_deletion || instant_of(event, "at") <= lapses->since_ms) {
@@ -108,12 +108,12 @@ static void *lapses_follow(void *context)
 {
     struct lapses *lapses = context;
     while (!lapses_is_stopping(lapses)) {
-        (void)baton_call_stream(lapses->client, lapses->path, NULL, lapses_on_bytes, lapses, NULL);
+        (void)baton_call_stream(lapses->client, lapses->path, nullptr, lapses_on_bytes, lapses, nullptr);
         event_stream_reset(&lapses->stream);
         lapses->since_ms = lapses->newest_ms;
         client_sleep_until(lapses->client, deadline_now_ns() + RECONNECT_MS * NS_PER_MS);
     }
-    return NULL;
+    return nullptr;
 }
 
 struct lapses *lapses_open(const struct baton *client, const char *prefix, int64_t since_ms)
@@ -144,12 +144,12 @@ void lapses_drain(struct lapses *lapses, struct observation *observation)
     for (size_t i = 0; i < json_array_size(lapses->unused); i++) {
         const json_t *event = json_array_get(lapses->unused, i);
         struct subject subject = {.state = STATE_GONE, .problem = PROBLEM_UNUSED, .since_ms = instant_of(event, "at")};
-        observation_add(observation, SUBJECT_JOB, result_string(event, "schedule_id"), subject, NULL);
+        observation_add(observation, SUBJECT_JOB, result_string(event, "schedule_id"), subject, nullptr);
     }
-    for (void *at = json_object_iter(lapses->retired); at != NULL; at = json_object_iter_next(lapses->retired, at)) {
+    for (void *at = json_object_iter(lapses->retired); at != nullptr; at = json_object_iter_next(lapses->retired, at)) {
         struct subject subject = {
             .state = STATE_GONE, .problem = PROBLEM_UNUSED, .since_ms = json_integer_value(json_object_iter_value(at))};
-        observation_add(observation, SUBJECT_HOST, json_object_iter_key(at), subject, NULL);
+        observation_add(observation, SUBJECT_HOST, json_object_iter_key(at), subject, nullptr);
     }
     json_object_clear(lapses->retired);
     json_array_clear(lapses->unused);
@@ -158,12 +158,12 @@ void lapses_drain(struct lapses *lapses, struct observation *observation)
 
 void lapses_close(struct lapses *lapses)
 {
-    if (lapses == NULL) {
+    if (lapses == nullptr) {
         return;
     }
     atomic_store(&lapses->is_stopping, true);
     (void)eventfd_write(lapses->stop_fd, 1);
-    (void)pthread_join(lapses->thread, NULL);
+    (void)pthread_join(lapses->thread, nullptr);
     baton_close(lapses->client);
     (void)close(lapses->stop_fd);
     json_decref(lapses->unused);

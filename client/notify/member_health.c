@@ -15,13 +15,13 @@ enum { HEALTH_TIMEOUT_MS = 1000 };
  * still with a complete body, so the status is ignored. */
 static json_t *health_get(struct baton *client)
 {
-    json_t *health = NULL;
+    json_t *health = nullptr;
     struct baton_call call = {
         .method = "GET", .path = "/health", .timeout_ms = HEALTH_TIMEOUT_MS, .is_one_round = true};
-    (void)baton_call(client, &call, &health, NULL);
+    (void)baton_call(client, &call, &health, nullptr);
     if (!json_is_string(json_object_get(health, "node"))) {
         json_decref(health);
-        return NULL;
+        return nullptr;
     }
     return health;
 }
@@ -39,10 +39,10 @@ static json_t *health_get_member(const struct reader *reader, const json_t *memb
         (void)client_file_apply(&file, &scoped);
     }
     const char *ca_file = reader->client->is_ca_scoped ? scoped.ca_file : reader->client->ca_file;
-    struct baton *client = NULL;
-    json_t *health = NULL;
+    struct baton *client = nullptr;
+    json_t *health = nullptr;
     if (json_is_true(json_object_get(member, "reachable")) &&
-        baton_open(&(struct baton_options){.endpoints = url, .ca_file = ca_file}, &client, NULL) == BATON_OK) {
+        baton_open(&(struct baton_options){.endpoints = url, .ca_file = ca_file}, &client, nullptr) == BATON_OK) {
         health = health_get(client);
     }
     baton_close(client);
@@ -57,7 +57,7 @@ static void member_keep_problems(struct reader *reader, const char *node)
     for (size_t i = 0; i < reader->record->count; i++) {
         const char *key = reader->record->episodes[i].key;
         const char *code = key_part_of(key, SUBJECT_CLUSTER, node);
-        if (code != NULL && strcmp(code, "member_unreachable") != 0) {
+        if (code != nullptr && strcmp(code, "member_unreachable") != 0) {
             observation_add_undecided(reader->observation, key);
         }
     }
@@ -91,8 +91,8 @@ void member_health_read(struct reader *reader, const json_t *page, const json_t 
         }
         json_t *response =
             result_has_string(nearest, "node", name) ? json_incref(nearest) : health_get_member(reader, member);
-        const json_t *health = result_has_string(response, "node", name) ? response : NULL;
-        if (health != NULL) {
+        const json_t *health = result_has_string(response, "node", name) ? response : nullptr;
+        if (health != nullptr) {
             status_entries_add_health(reader->problems, health, HEALTH_PROBLEMS);
         } else {
             member_keep_problems(reader, name);

@@ -39,7 +39,7 @@ static FILE *text_open(struct text *text)
 
 static char *text_finish(struct text *text)
 {
-    return allocated(fclose(text->out) == 0 ? text->bytes : NULL);
+    return allocated(fclose(text->out) == 0 ? text->bytes : nullptr);
 }
 
 /* ---- escaping of untrusted text ---- */
@@ -48,14 +48,14 @@ static char *text_finish(struct text *text)
 static bool begins_markup(const char *text, const char *at)
 {
     static const char *const groups[] = {"@channel", "@all", "@here", "@everyone"};
-    for (size_t i = 0; i < sizeof groups / sizeof *groups; i++) {
+    for (size_t i = 0; i < _Countof(groups); i++) {
         size_t len = strlen(groups[i]);
         if (strncasecmp(at, groups[i], len) == 0 && !isalnum((unsigned char)at[len])) {
             return true;
         }
     }
     return (*at == '@' && (at == text || !isalnum((unsigned char)at[-1]))) ||
-           (*at == '<' && at[1] != 0 && strchr("!@#", at[1]) != NULL) || strncmp(at, "<users/", 7) == 0 ||
+           (*at == '<' && at[1] != 0 && strchr("!@#", at[1]) != nullptr) || strncmp(at, "<users/", 7) == 0 ||
            strncasecmp(at, "<http", 5) == 0 || strncmp(at, "``", 2) == 0 || strncmp(at, "](", 2) == 0;
 }
 
@@ -72,10 +72,10 @@ static void write_harmless(FILE *out, const char *raw, bool is_slack, const char
             (void)fputs(wrap, out);
             begin = ftell(out);
         }
-        const char *entity = !is_slack ? NULL : *at == '&' ? "&amp;" : *at == '<' ? "&lt;" : *at == '>' ? "&gt;" : NULL;
-        (void)(entity != NULL ? fputs(entity, out) : fputc(*at, out));
+        const char *entity = !is_slack ? nullptr : *at == '&' ? "&amp;" : *at == '<' ? "&lt;" : *at == '>' ? "&gt;" : nullptr;
+        (void)(entity != nullptr ? fputs(entity, out) : fputc(*at, out));
         if (begins_markup(text, at)) {
-            (void)fputs(command != NULL && at > command ? "''" : ZERO_WIDTH_SPACE, out);
+            (void)fputs(command != nullptr && at > command ? "''" : ZERO_WIDTH_SPACE, out);
         }
     }
     free(text);
@@ -88,8 +88,8 @@ static char *harmless_lines(const char *raw, bool is_slack, const char *mark)
     struct text text;
     FILE *out = text_open(&text);
     char *copy = allocated(strdup(raw));
-    char *rest = NULL;
-    for (char *line = strtok_r(copy, "\r\n", &rest); line != NULL; line = strtok_r(NULL, "\r\n", &rest)) {
+    char *rest = nullptr;
+    for (char *line = strtok_r(copy, "\r\n", &rest); line != nullptr; line = strtok_r(nullptr, "\r\n", &rest)) {
         (void)fprintf(out, "%s%s", ftell(out) > 0 ? "\n" : "", mark);
         write_harmless(out, line, is_slack, mark[0] != 0 ? "\n> " ZERO_WIDTH_SPACE : "");
     }
@@ -102,7 +102,7 @@ static void write_quote(FILE *out, const char *output, bool is_slack, size_t roo
 {
     char *quote = harmless_lines(output, is_slack, "> ");
     const char *from = quote;
-    while (strlen(from) > room && strchr(from, '\n') != NULL) {
+    while (strlen(from) > room && strchr(from, '\n') != nullptr) {
         from = strchr(from, '\n') + 1;
     }
     (void)fprintf(out, "%s%s\n", from != quote ? "> ...\n" : "", from);
@@ -196,7 +196,7 @@ static void write_subject(FILE *out, const struct digest *digest)
         counts[word_of_kind[digest->changes[i].kind]] += 1;
     }
     const char *separator = "[baton] ";
-    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
+    for (size_t i = 0; i < _Countof(counts); i++) {
         if (counts[i] > 0) {
             (void)fprintf(out, "%s%zu %s", separator, counts[i], words[i][counts[i] > 1]);
             separator = ", ";
@@ -221,10 +221,10 @@ static json_t *details_of(const struct message_format *format, const struct chan
                           const struct observation *observation)
 {
     const struct subject *subject = observation_find(observation, change->key);
-    bool applies = subject != NULL && subject->details != NULL && !has_outdated_details(change, subject) &&
+    bool applies = subject != nullptr && subject->details != nullptr && !has_outdated_details(change, subject) &&
                    (subject->is_left_out ? change->kind == CHANGE_CONTINUED
                                          : subject->problem == change->problem && change->kind != CHANGE_RECOVERED);
-    json_t *details = allocated(applies ? json_loads(subject->details, 0, NULL) : json_object());
+    json_t *details = allocated(applies ? json_loads(subject->details, 0, nullptr) : json_object());
     if (change->key[0] == SUBJECT_JOB && change->kind != CHANGE_DELETED) {
         char *id = allocated(baton_call_escape(change->key + 1));
         json_object_set_new(details, "url", json_sprintf("%s/#/jobs/%s", format->dashboard, id));
@@ -238,27 +238,27 @@ static void write_facts(FILE *out, const json_t *details, bool is_slack)
     static const char *const keys[] = {"firing", "host", "reason"};
     const char *separator = "(";
     bool is_reason_repeated =
-        result_has_string(details, "reason", "exit_code") && json_object_get(details, "exit_code") != NULL;
-    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
-        if (json_object_get(details, keys[i]) != NULL && !(is_reason_repeated && strcmp(keys[i], "reason") == 0)) {
+        result_has_string(details, "reason", "exit_code") && json_object_get(details, "exit_code") != nullptr;
+    for (size_t i = 0; i < _Countof(keys); i++) {
+        if (json_object_get(details, keys[i]) != nullptr && !(is_reason_repeated && strcmp(keys[i], "reason") == 0)) {
             (void)fprintf(out, "%s%s ", separator, keys[i]);
             write_harmless(out, result_string(details, keys[i]), is_slack, "");
             separator = ", ";
         }
     }
-    if (json_object_get(details, "exit_code") != NULL) {
+    if (json_object_get(details, "exit_code") != nullptr) {
         (void)fprintf(out, "%sexit code %d", separator, (int)json_integer_value(json_object_get(details, "exit_code")));
         separator = ", ";
     }
     (void)fputs(separator[0] == ',' ? ")\n" : "", out);
-    if (json_object_get(details, "source") != NULL) {
+    if (json_object_get(details, "source") != nullptr) {
         (void)fputs("Defined in ", out);
         write_harmless(out, result_string(details, "source"), is_slack, "");
-        (void)fputs(json_object_get(details, "description") != NULL ? ": " : "", out);
+        (void)fputs(json_object_get(details, "description") != nullptr ? ": " : "", out);
         write_harmless(out, result_string(details, "description"), is_slack, "");
         (void)fputs("\n", out);
     }
-    if (json_object_get(details, "round") != NULL) {
+    if (json_object_get(details, "round") != nullptr) {
         (void)fputs("Round: ", out);
         write_harmless(out, result_string(details, "round"), is_slack, "");
         (void)fputc('\n', out);
@@ -273,7 +273,7 @@ static void write_list(FILE *out, const char *label, const json_t *list, const c
     for (size_t i = 0; i < MIN(count, AFFECTED_NAMES); i++) {
         const char *item = json_string_value(json_array_get(list, i));
         write_harmless(out, i == 0 ? label : separator, is_slack, "");
-        write_harmless(out, item != NULL ? item : "", is_slack, "");
+        write_harmless(out, item != nullptr ? item : "", is_slack, "");
     }
     if (count > AFFECTED_NAMES) {
         (void)fprintf(out, "\n  and %zu more", count - AFFECTED_NAMES);
@@ -286,15 +286,15 @@ static void write_list(FILE *out, const char *label, const json_t *list, const c
 static void write_fault(FILE *out, const struct change *change, bool is_slack)
 {
     char *name = allocated(strdup(change->key + 1));
-    char *slash = change->key[0] == SUBJECT_HOST_FAULT ? strrchr(name, '/') : NULL;
-    if (slash != NULL) {
+    char *slash = change->key[0] == SUBJECT_HOST_FAULT ? strrchr(name, '/') : nullptr;
+    if (slash != nullptr) {
         *slash = 0;
         write_harmless(out, name, is_slack, "");
         (void)fputc(' ', out);
     }
     write_predicate(out, change);
     (void)fputs(" (", out);
-    write_harmless(out, slash != NULL ? slash + 1 : name, is_slack, "");
+    write_harmless(out, slash != nullptr ? slash + 1 : name, is_slack, "");
     (void)fputc(')', out);
     free(name);
 }
@@ -308,7 +308,7 @@ static char *paragraph_of(const struct change *change, const json_t *details, bo
     (void)fprintf(out, "\n%c%s ", toupper(subject[0]), subject + 1);
     if (key_is_fault(change->key) && !key_is_summary(change->key)) {
         write_fault(out, change, is_slack);
-    } else if (json_object_get(details, "without") != NULL) {
+    } else if (json_object_get(details, "without") != nullptr) {
         write_harmless(out, change->key + 1, is_slack, "");
         (void)fputs(" goes on without ", out);
         write_harmless(out, result_string(details, "without"), is_slack, "");
@@ -328,21 +328,21 @@ static char *paragraph_of(const struct change *change, const json_t *details, bo
     json_t *commands = status_commands_for_people(json_object_get(details, "next"));
     write_list(out, "Next: ", commands, " && ", is_slack);
     json_decref(commands);
-    if (json_object_get(details, "alternative") != NULL) {
+    if (json_object_get(details, "alternative") != nullptr) {
         write_harmless(out, result_string(details, "alternative"), is_slack, "");
         (void)fputc('\n', out);
     }
-    if (json_object_get(details, "url") != NULL) {
+    if (json_object_get(details, "url") != nullptr) {
         (void)fprintf(out, "%s\n", result_string(details, "url"));
     }
-    if (json_object_get(details, "output") != NULL) {
+    if (json_object_get(details, "output") != nullptr) {
         write_quote(out, result_string(details, "output"), is_slack, quote_bytes);
     }
-    if (json_object_get(details, "exit_code") != NULL &&
+    if (json_object_get(details, "exit_code") != nullptr &&
         !status_message_has_output(result_string(details, "reason"), result_string(details, "output"))) {
-        bool has_agent = json_object_get(details, "source") != NULL; /* every agent declares its jobs' `source` */
+        bool has_agent = json_object_get(details, "source") != nullptr; /* every agent declares its jobs' `source` */
         char hint[512];
-        status_locate_output("that host", has_agent ? change->key + 1 : NULL, hint, sizeof hint);
+        status_locate_output("that host", has_agent ? change->key + 1 : nullptr, hint, sizeof hint);
         write_harmless(out, hint, is_slack, "");
         (void)fputc('\n', out);
     }
@@ -354,7 +354,7 @@ static json_t *change_object(const struct change *change, json_t *details)
 {
     json_t *object = allocated(json_object());
     json_object_set_new(object, "type", json_string(subject_name(change)));
-    json_object_set_new(details != NULL ? details : (details = json_object()), "name", json_string(change->key + 1));
+    json_object_set_new(details != nullptr ? details : (details = json_object()), "name", json_string(change->key + 1));
     json_object_set_new(object, "state", json_string(state_name(change)));
     if (strcmp(state_name(change), problem_name(change)) != 0) {
         json_object_set_new(object, "was", json_string(problem_name(change)));
@@ -367,7 +367,7 @@ static json_t *change_object(const struct change *change, json_t *details)
     json_object_foreach(details, key, value)
     {
         bool is_prose = strcmp(key, "output") == 0 || strcmp(key, "text") == 0 || strcmp(key, "round") == 0;
-        char *text = is_prose ? harmless_lines(json_string_value(value), false, "") : NULL;
+        char *text = is_prose ? harmless_lines(json_string_value(value), false, "") : nullptr;
         json_object_set_new(object, key, is_prose ? json_string(text) : json_incref(value));
         free(text);
     }
@@ -455,8 +455,8 @@ static json_t *changes_of(const struct message_format *format, const struct dige
     size_t bytes = 0;
     for (size_t i = 0; i < digest->count; i++) {
         const struct change *change = &digest->changes[i];
-        json_t *object = change_object(change, bytes < limit / 3 ? details_of(format, change, observation) : NULL);
-        bytes += json_dumpb(object, NULL, 0, JSON_COMPACT) + 1;
+        json_t *object = change_object(change, bytes < limit / 3 ? details_of(format, change, observation) : nullptr);
+        bytes += json_dumpb(object, nullptr, 0, JSON_COMPACT) + 1;
         if (bytes > limit) {
             json_decref(object);
             break;
@@ -496,8 +496,8 @@ static struct digest digest_of_causes(const struct digest *digest, const struct 
     }
     for (const struct change *change = digest->changes; change < digest->changes + digest->count; change++) {
         const struct subject *subject = observation_find(observation, change->key);
-        const json_t *root = subject != NULL && subject->root != NULL ? json_object_get(broken, subject->root) : NULL;
-        if (root == NULL || json_integer_value(root) != change->kind) {
+        const json_t *root = subject != nullptr && subject->root != nullptr ? json_object_get(broken, subject->root) : nullptr;
+        if (root == nullptr || json_integer_value(root) != change->kind) {
             causes.changes[causes.count++] = *change;
         }
     }
@@ -520,7 +520,7 @@ static char *content_render_as(const struct content *content, struct message_for
     struct text text;
     (void)fprintf(text_open(&text), "%s\n", content->subject);
     const struct notice *notice = content->notice;
-    if (notice != NULL) {
+    if (notice != nullptr) {
         (void)fputc('\n', text.out);
         write_harmless(text.out, notice->text, body == BODY_SLACK, "\n  ");
         (void)fputc('\n', text.out);
@@ -528,7 +528,7 @@ static char *content_render_as(const struct content *content, struct message_for
         return message_finish(&format, &text, changes, 1);
     }
     write_changes(text.out, &format, content->causes, content->observation);
-    json_t *changes = body == BODY_SLACK ? changes_of(&format, content->digest, content->observation) : NULL;
+    json_t *changes = body == BODY_SLACK ? changes_of(&format, content->digest, content->observation) : nullptr;
     return message_finish(&format, &text, changes, content->digest->count + content->digest->unnamed);
 }
 
@@ -550,7 +550,7 @@ static struct message message_compose(const struct message_format *format, const
     struct digest causes = digest_of_causes(digest, observation);
     struct text text;
     (void)text_open(&text);
-    if (subject == NULL) {
+    if (subject == nullptr) {
         write_subject(text.out, &causes);
     } else {
         (void)fputs(subject, text.out);
@@ -565,7 +565,7 @@ static struct message message_compose(const struct message_format *format, const
 struct message message_of_digest(const struct message_format *format, const struct digest *digest,
                                  const struct observation *observation)
 {
-    return message_compose(format, digest, observation, NULL);
+    return message_compose(format, digest, observation, nullptr);
 }
 
 struct message message_of_notice(const struct message_format *format, const struct notice *notice)

@@ -81,7 +81,7 @@ static bool notifier_is_stopping(void *context)
 static void notifier_succeed(struct notifier *notifier, const char *role)
 {
     if (notifier->role != role || notifier->outage.since_ms != 0) {
-        log_event(notifier->log, LOG_INFO, role, "name", notifier->setup->name, NULL);
+        log_event(notifier->log, LOG_INFO, role, "name", notifier->setup->name, nullptr);
     }
     notifier->role = role;
     outage_update(&notifier->outage, true, clock_boot_ms());
@@ -95,7 +95,7 @@ static void notifier_fail(struct notifier *notifier, const struct baton_result *
         return;
     }
     bool is_taken = strcmp(result->code, "name_in_use") == 0;
-    if (notifier->role == NULL && (status == 401 || status == 403 || is_taken)) {
+    if (notifier->role == nullptr && (status == 401 || status == 403 || is_taken)) {
         command_complain("%s %s", result->text,
                          is_taken
                              ? "Use --name."
@@ -105,7 +105,7 @@ static void notifier_fail(struct notifier *notifier, const struct baton_result *
         return;
     }
     if (notifier->outage.since_ms == 0 || strcmp(result->code, notifier->failure.code) != 0) {
-        log_event(notifier->log, LOG_WARNING, "can't use the service", "error", result->text, NULL);
+        log_event(notifier->log, LOG_WARNING, "can't use the service", "error", result->text, nullptr);
     }
     notifier->failure = *result;
     outage_update(&notifier->outage, false, clock_boot_ms());
@@ -135,7 +135,7 @@ static void notifier_store(struct notifier *notifier)
     const struct report report = notifier_report(notifier);
     if (term_is_live(&notifier->term) && report.at_ms != 0 &&
         term_store(&notifier->term, &report, &result) != BATON_OK) {
-        log_event(notifier->log, LOG_WARNING, "can't store the record", "error", result.text, NULL);
+        log_event(notifier->log, LOG_WARNING, "can't store the record", "error", result.text, nullptr);
     }
 }
 
@@ -145,10 +145,10 @@ static void notifier_log_attempt(struct notifier *notifier, const struct receive
 {
     bool is_heartbeat = receiver == &notifier->setup->heartbeat;
     if (receiver->attempt.is_accepted) {
-        log_event(notifier->log, is_heartbeat ? LOG_DEBUG : LOG_INFO, "sent", "receiver", receiver->name, NULL);
+        log_event(notifier->log, is_heartbeat ? LOG_DEBUG : LOG_INFO, "sent", "receiver", receiver->name, nullptr);
     } else {
         log_event(notifier->log, LOG_WARNING, "can't send", "receiver", receiver->name, "error",
-                  receiver->attempt.error, "failures", LOG_NUMBER(receiver->failures), NULL);
+                  receiver->attempt.error, "failures", LOG_NUMBER(receiver->failures), nullptr);
     }
 }
 
@@ -203,7 +203,7 @@ static struct message outage_message(const struct notifier *notifier, struct rec
 static bool notifier_can_alert(const struct notifier *notifier, uint64_t now_ms)
 {
     int64_t undelivered_ms =
-        notifier->term.lock != NULL ? notifier_report(notifier).undelivered_ms : notifier->term.report.undelivered_ms;
+        notifier->term.lock != nullptr ? notifier_report(notifier).undelivered_ms : notifier->term.report.undelivered_ms;
     return notifier->worked_ms != 0 && now_ms - notifier->worked_ms < REPORT_VALID_MS &&
            undelivered_ms < REPORT_UNDELIVERED_MS;
 }
@@ -316,7 +316,7 @@ static uint64_t notifier_observe(struct notifier *notifier)
         notifier->follows_gap = false;
         notifier->worked_ms = clock_boot_ms();
         notifier->report.at_ms = observation.now_ms;
-        if (notifier->lapses == NULL) {
+        if (notifier->lapses == nullptr) {
             int64_t since_ms = record->unused_ms != 0 ? record->unused_ms : observation.now_ms;
             notifier->lapses = lapses_open(setup->client, setup->prefix, since_ms);
         }
@@ -336,7 +336,7 @@ static uint64_t notifier_stand_by(struct notifier *notifier)
 {
     struct baton_result result;
     lapses_close(notifier->lapses);
-    notifier->lapses = NULL;
+    notifier->lapses = nullptr;
     notifier->follows_gap = true;
     term_end(&notifier->term);
     int64_t reported_ms = notifier->term.report.at_ms;
@@ -389,7 +389,7 @@ static bool never(void *context)
  * repeat them. */
 static void notifier_stop(struct notifier *notifier)
 {
-    baton_call_cancel_when(notifier->setup->client, -1, never, NULL);
+    baton_call_cancel_when(notifier->setup->client, -1, never, nullptr);
     lapses_close(notifier->lapses);
     notifier_collect(notifier, true);
     notifier_store(notifier);
@@ -406,7 +406,7 @@ int notifier_run(struct notifier_setup *setup)
     (void)sigaddset(&signals, SIGTERM);
     (void)sigaddset(&signals, SIGINT);
     (void)sigaddset(&signals, SIGHUP);
-    (void)sigprocmask(SIG_BLOCK, &signals, NULL);
+    (void)sigprocmask(SIG_BLOCK, &signals, nullptr);
     struct notifier notifier = {
         .setup = setup,
         .log = &setup->log,

@@ -13,7 +13,7 @@ enum { DETAILS_BYTES_MAX = 32 << 20 };
 
 void *allocated(void *memory)
 {
-    if (memory == NULL) {
+    if (memory == nullptr) {
         abort();
     }
     return memory;
@@ -22,7 +22,7 @@ void *allocated(void *memory)
 const char *key_part_of(const char *key, enum subject_kind kind, const char *owner)
 {
     size_t len = strlen(owner);
-    return key[0] == (char)kind && strncmp(key + 1, owner, len) == 0 && key[len + 1] == '/' ? key + len + 2 : NULL;
+    return key[0] == (char)kind && strncmp(key + 1, owner, len) == 0 && key[len + 1] == '/' ? key + len + 2 : nullptr;
 }
 
 int64_t instant_of(const json_t *object, const char *key)
@@ -34,7 +34,7 @@ int64_t instant_of(const json_t *object, const char *key)
     }
     int64_t at_ms = at_s * 1000;
     const char *digit = strchr(text, '.');
-    for (int64_t unit = 100; digit != NULL && unit > 0 && *++digit >= '0' && *digit <= '9'; unit /= 10) {
+    for (int64_t unit = 100; digit != nullptr && unit > 0 && *++digit >= '0' && *digit <= '9'; unit /= 10) {
         at_ms += (*digit - '0') * unit;
     }
     return at_ms;
@@ -50,7 +50,7 @@ void observation_add(struct observation *observation, enum subject_kind kind, co
     if (asprintf(&subject.key, "%c%s", (char)kind, name) < 0) {
         abort();
     }
-    if (details != NULL && observation->details_bytes < DETAILS_BYTES_MAX) {
+    if (details != nullptr && observation->details_bytes < DETAILS_BYTES_MAX) {
         subject.details = allocated(json_dumps(details, JSON_COMPACT));
         observation->details_bytes += strlen(subject.details);
     }
@@ -61,7 +61,7 @@ void observation_add(struct observation *observation, enum subject_kind kind, co
 
 void observation_add_undecided(struct observation *observation, const char *key)
 {
-    observation_add(observation, (enum subject_kind)key[0], key + 1, (struct subject){.state = STATE_SILENT}, NULL);
+    observation_add(observation, (enum subject_kind)key[0], key + 1, (struct subject){.state = STATE_SILENT}, nullptr);
 }
 
 static void subject_close(struct subject *subject)
@@ -120,7 +120,7 @@ static int subject_compare_key(const void *key, const void *subject)
 struct subject *observation_find(const struct observation *observation, const char *key)
 {
     return observation->sorted == 0
-               ? NULL
+               ? nullptr
                : bsearch(key, observation->list, observation->sorted, sizeof *observation->list, subject_compare_key);
 }
 

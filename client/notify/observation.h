@@ -39,7 +39,7 @@ static inline bool key_is_fault(const char *key)
  * of another release that reads the record doesn't look the pattern up as a job. */
 static inline bool key_is_summary(const char *key)
 {
-    return key[0] == SUBJECT_CLUSTER && strchr(key, '*') != NULL;
+    return key[0] == SUBJECT_CLUSTER && strchr(key, '*') != nullptr;
 }
 
 static inline bool key_is_about_jobs(const char *key)

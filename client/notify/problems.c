@@ -13,10 +13,10 @@ enum { ALERT_AFTER_MS = 30000, SLOW_ALERT_AFTER_MS = 300000 };
 
 static bool is_among(const char *code, const char *const *codes)
 {
-    while (*codes != NULL && strcmp(code, *codes) != 0) {
+    while (*codes != nullptr && strcmp(code, *codes) != 0) {
         codes++;
     }
-    return *codes != NULL;
+    return *codes != nullptr;
 }
 
 /* Whether the stored record (record.h) identifies a cluster problem with this code by the code alone, without the
@@ -29,7 +29,7 @@ static bool key_lacks_node(const char *code)
                                         "leader_disk",
                                         "clock_disagreement",
                                         "timezone_missing",
-                                        NULL};
+                                        nullptr};
     return is_among(code, codes);
 }
 
@@ -37,10 +37,10 @@ static bool key_lacks_node(const char *code)
  * doesn't (member_health.h), so its problems get the time that the service has for their code. */
 static int64_t cluster_problem_grace_ms(const json_t *problem)
 {
-    static const char *const urgent[] = {"certificate_expiring", "certificate_expired", NULL};
-    static const char *const slow[] = {"stalled_loop", "disk_slow", NULL};
+    static const char *const urgent[] = {"certificate_expiring", "certificate_expired", nullptr};
+    static const char *const slow[] = {"stalled_loop", "disk_slow", nullptr};
     const json_t *stated = json_object_get(problem, "alert_after_ms");
-    if (stated != NULL) {
+    if (stated != nullptr) {
         return json_integer_value(stated);
     }
     if (is_among(result_string(problem, "code"), urgent)) {
@@ -56,9 +56,9 @@ static void cluster_problem_add(struct observation *observation, const json_t *p
     if (is_own_silence || json_is_true(json_object_get(problem, "acknowledged"))) {
         return;
     }
-    const char *node = key_lacks_node(code) ? NULL : result_nonempty(result_string(problem, "name"));
+    const char *node = key_lacks_node(code) ? nullptr : result_nonempty(result_string(problem, "name"));
     char name[SUBJECT_KEY_BYTES];
-    (void)snprintf(name, sizeof name, "%s%s%s", node != NULL ? node : "", node != NULL ? "/" : "", code);
+    (void)snprintf(name, sizeof name, "%s%s%s", node != nullptr ? node : "", node != nullptr ? "/" : "", code);
     struct subject subject = {.state = STATE_BROKEN,
                               .problem = PROBLEM_DOWN,
                               .grace_ms = cluster_problem_grace_ms(problem),
@@ -66,7 +66,7 @@ static void cluster_problem_add(struct observation *observation, const json_t *p
     const char *host = result_nonempty(result_string(problem, "host"));
     bool is_unreachable = strcmp(code, "member_unreachable") == 0;
     observation->has_unreachable_node |= is_unreachable;
-    if (node != NULL && json_object_get(observation->unreturned, host != NULL ? host : node) != NULL &&
+    if (node != nullptr && json_object_get(observation->unreturned, host != nullptr ? host : node) != nullptr &&
         is_unreachable) {
         subject.grace_ms = 0; /* report the node at once, in the same message as its host's failed reboot */
     }
@@ -98,7 +98,7 @@ static bool problem_key(const json_t *problem, char key[SUBJECT_KEY_BYTES])
 static struct subject *find_with_problem(const struct observation *observation, const char *key)
 {
     struct subject *subject = observation_find(observation, key);
-    return subject != NULL && subject->shows_problem ? subject : NULL;
+    return subject != nullptr && subject->shows_problem ? subject : nullptr;
 }
 
 /* Adds a subject for a problem that no job or host in the observation shows, with details from the problem's own
@@ -113,7 +113,7 @@ static void problem_add_subject(struct observation *observation, const json_t *p
                               .shows_problem = true};
     observation_add(observation, (enum subject_kind)key[0], key + 1, subject,
                     json_pack("{s:s, s:s, s:s*}", "reason", result_string(problem, "code"), "text",
-                              result_string(problem, "text"), "host", is_job ? NULL : result_string(problem, "name")));
+                              result_string(problem, "text"), "host", is_job ? nullptr : result_string(problem, "name")));
 }
 
 /* Marks the subject as broken, unless the problem is acknowledged. A subject with several problems counts as
@@ -129,14 +129,14 @@ static void subject_confirm(struct subject *subject, const json_t *problem)
 
 static void subject_add_advice(struct subject *subject, const json_t *problem, json_t *affected)
 {
-    json_t *details = subject->details != NULL ? json_loads(subject->details, 0, NULL) : NULL;
-    if (details != NULL) {
+    json_t *details = subject->details != nullptr ? json_loads(subject->details, 0, nullptr) : nullptr;
+    if (details != nullptr) {
         if (subject->key[0] == SUBJECT_HOST) { /* use the problem's text, which alone says what the host's jobs need */
             json_object_set(details, "text", json_object_get(problem, "text"));
         }
         json_object_set(details, "next", json_object_get(problem, "next"));
         json_object_set(details, "alternative", json_object_get(problem, "alternative"));
-        json_object_set(details, "affects", json_array_size(affected) > 0 ? affected : NULL);
+        json_object_set(details, "affects", json_array_size(affected) > 0 ? affected : nullptr);
         free(subject->details);
         subject->details = allocated(json_dumps(details, JSON_COMPACT));
     }
@@ -148,7 +148,7 @@ static void problem_confirm_agents(struct observation *observation, const json_t
     const char *host = result_string(problem, "name");
     for (size_t i = 0; i < observation->count && observation->list[i].key[0] <= SUBJECT_AGENT; i++) {
         struct subject *agent = &observation->list[i];
-        if (agent->shows_problem && key_part_of(agent->key, SUBJECT_AGENT, host) != NULL) {
+        if (agent->shows_problem && key_part_of(agent->key, SUBJECT_AGENT, host) != nullptr) {
             subject_confirm(agent, problem);
         }
     }
@@ -163,11 +163,11 @@ static void problem_confirm(struct observation *observation, const json_t *probl
     for (size_t i = 0; i < json_array_size(jobs); i++) {
         const char *id = json_string_value(json_array_get(jobs, i));
         char key[SUBJECT_KEY_BYTES];
-        (void)snprintf(key, sizeof key, "%c%s", SUBJECT_JOB, id != NULL ? id : "");
+        (void)snprintf(key, sizeof key, "%c%s", SUBJECT_JOB, id != nullptr ? id : "");
         struct subject *job = find_with_problem(observation, key);
-        if (job != NULL && strcmp(key, root) != 0) {
+        if (job != nullptr && strcmp(key, root) != 0) {
             subject_confirm(job, problem);
-            job->root = job->root != NULL ? job->root : allocated(strdup(root));
+            job->root = job->root != nullptr ? job->root : allocated(strdup(root));
             json_array_append(affected, json_array_get(jobs, i));
         }
     }
@@ -175,7 +175,7 @@ static void problem_confirm(struct observation *observation, const json_t *probl
         problem_confirm_agents(observation, problem);
     }
     struct subject *subject = find_with_problem(observation, root);
-    if (subject != NULL) {
+    if (subject != nullptr) {
         subject_confirm(subject, problem);
         subject_add_advice(subject, problem, affected);
     }
@@ -202,7 +202,7 @@ void observation_apply_problems(struct observation *observation, const json_t *p
         const json_t *problem = json_array_get(problems, i);
         if (!problem_key(problem, key)) {
             cluster_problem_add(observation, problem, own_name);
-        } else if (key[0] != SUBJECT_HOST && find_with_problem(observation, key) == NULL) {
+        } else if (key[0] != SUBJECT_HOST && find_with_problem(observation, key) == nullptr) {
             problem_add_subject(observation, problem, key);
         }
     }
@@ -239,14 +239,14 @@ static const struct escalation {
 bool observation_has_worse_fault(const struct observation *observation, const char *key)
 {
     const char *slash = strrchr(key, '/');
-    const char *code = slash != NULL ? slash + 1 : key + 1;
-    for (size_t i = 0; i < sizeof escalations / sizeof *escalations; i++) {
+    const char *code = slash != nullptr ? slash + 1 : key + 1;
+    for (size_t i = 0; i < _Countof(escalations); i++) {
         const struct escalation *escalation = &escalations[i];
         if (strcmp(code, escalation->milder) == 0) {
             char worse[SUBJECT_KEY_BYTES];
             int prefix_len = escalation->is_ownerless ? 1 : (int)(code - key);
             (void)snprintf(worse, sizeof worse, "%.*s%s", prefix_len, key, escalation->worse);
-            if (observation_find(observation, worse) != NULL) {
+            if (observation_find(observation, worse) != nullptr) {
                 return true;
             }
         }

@@ -38,11 +38,11 @@ static const struct collection hosts = {"/hosts",          "hosts",      "name",
 /* Sends a GET request, and frees `path`. Returns the response, or NULL with the error in `reader->result`. */
 static json_t *reader_get(struct reader *reader, char *path)
 {
-    json_t *response = NULL;
+    json_t *response = nullptr;
     struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
     if (baton_call(reader->client, &call, &response, &reader->result) != BATON_OK) {
         json_decref(response);
-        response = NULL;
+        response = nullptr;
     }
     free(path);
     return response;
@@ -50,7 +50,7 @@ static json_t *reader_get(struct reader *reader, char *path)
 
 static bool reader_is_recorded(const struct reader *reader, const struct collection *collection, const json_t *item)
 {
-    return collection != &jobs || record_find_job(reader->record, result_string(item, collection->name)) != NULL;
+    return collection != &jobs || record_find_job(reader->record, result_string(item, collection->name)) != nullptr;
 }
 
 /* Removes the fields that the notifier doesn't use from the problems of a page, since those of all pages are kept. */
@@ -58,7 +58,7 @@ static void problems_trim(const json_t *problems)
 {
     static const char *const unused[] = {"hosts", "actions", "alternative_action"};
     for (size_t i = 0; i < json_array_size(problems); i++) {
-        for (size_t field = 0; field < sizeof unused / sizeof *unused; field++) {
+        for (size_t field = 0; field < _Countof(unused); field++) {
             (void)json_object_del(json_array_get(problems, i), unused[field]);
         }
     }
@@ -73,7 +73,7 @@ static void reader_add_page(struct reader *reader, const struct collection *coll
     reader->rows += json_array_size(items);
     if (collection == &jobs && selection != SELECT_RECORDED) {
         problems_trim(json_object_get(page, "problems"));
-        bulk_add_page(reader->bulk, page, selection == SELECT_BROKEN ? reader->problems : NULL);
+        bulk_add_page(reader->bulk, page, selection == SELECT_BROKEN ? reader->problems : nullptr);
         reader->is_truncated |= selection == SELECT_BROKEN && json_is_true(json_object_get(page, "truncated"));
         return;
     }
@@ -90,18 +90,18 @@ static json_t *reader_list(struct reader *reader, const struct collection *colle
                            enum selection selection)
 {
     query = request_query(query, "prefix", reader->prefix);
-    json_t *first = NULL;
-    for (char *path = allocated(strdup(query)); path != NULL;) {
+    json_t *first = nullptr;
+    for (char *path = allocated(strdup(query)); path != nullptr;) {
         json_t *page = reader_get(reader, path);
-        if (page == NULL) {
+        if (page == nullptr) {
             json_decref(first);
-            first = NULL;
+            first = nullptr;
             break;
         }
         reader_add_page(reader, collection, page, selection);
         const char *after = json_string_value(json_object_get(page, "next"));
-        path = after != NULL ? request_query(allocated(strdup(query)), "after", after) : NULL;
-        if (first == NULL) {
+        path = after != nullptr ? request_query(allocated(strdup(query)), "after", after) : nullptr;
+        if (first == nullptr) {
             (void)json_object_del(page, collection->field);
             (void)json_object_del(page, "problems");
             first = json_incref(page);
@@ -123,7 +123,7 @@ static bool reader_misses(const struct reader *reader, const struct collection *
 {
     bool belongs =
         episode->key[0] == (char)collection->kind || (collection == &hosts && episode->key[0] == SUBJECT_AGENT);
-    return belongs && observation_find(reader->observation, episode->key) == NULL;
+    return belongs && observation_find(reader->observation, episode->key) == nullptr;
 }
 
 static size_t reader_count_missed(const struct reader *reader, const struct collection *collection)
@@ -138,14 +138,14 @@ static size_t reader_count_missed(const struct reader *reader, const struct coll
 static bool reader_look_up(struct reader *reader, const struct collection *collection, const struct episode *episode)
 {
     char *name = allocated(strdup(episode->key + 1));
-    char *agent = episode->key[0] == SUBJECT_AGENT ? strrchr(name, '/') : NULL;
-    if (agent != NULL) {
+    char *agent = episode->key[0] == SUBJECT_AGENT ? strrchr(name, '/') : nullptr;
+    if (agent != nullptr) {
         *agent = 0;
     }
     char *path = collection == &jobs ? request_path("/status/", name, "")
                                      : request_query(request_path("/hosts/", name, ""), "prefix", reader->prefix);
     json_t *item = reader_get(reader, path);
-    bool is_found = item != NULL;
+    bool is_found = item != nullptr;
     if (is_found) {
         collection->add(reader->observation, item);
     }
@@ -171,7 +171,7 @@ static bool reader_follow_up(struct reader *reader, const struct collection *col
     reader->rows += total / SCANNED_PER_ROW;
     if (reader_count_missed(reader, collection) * ROWS_PER_REQUEST > total) {
         json_t *page = reader_list(reader, collection, list_path(collection, "1000"), SELECT_RECORDED);
-        bool is_read = page != NULL;
+        bool is_read = page != nullptr;
         json_decref(page);
         return is_read;
     }
@@ -215,8 +215,8 @@ static bool read_history(struct reader *reader, const struct collection *collect
         bool has_detail = collection == &jobs && reader->needs_series;
         char *query = request_query(list_path(collection, has_detail ? "100" : "1000"), "changed_since", since);
         json_t *changed =
-            reader_list(reader, collection, request_query(query, "detail", has_detail ? "true" : NULL), SELECT_CHANGED);
-        if (changed == NULL) {
+            reader_list(reader, collection, request_query(query, "detail", has_detail ? "true" : nullptr), SELECT_CHANGED);
+        if (changed == nullptr) {
             return false;
         }
         json_decref(changed);
@@ -244,7 +244,7 @@ static bool read_hosts(struct reader *reader)
         return true;
     }
     json_t *broken = reader_list_broken(reader, &hosts);
-    bool is_read = broken != NULL && read_history(reader, &hosts, broken);
+    bool is_read = broken != nullptr && read_history(reader, &hosts, broken);
     json_decref(broken);
     return is_read;
 }
@@ -258,14 +258,14 @@ static bool read_culprits(struct reader *reader)
     observation_sort(reader->observation);
     for (size_t i = 0; is_read && i < reader->record->count; i++) {
         const struct episode *episode = &reader->record->episodes[i];
-        struct subject *job = episode->culprit != NULL ? observation_find(reader->observation, episode->key) : NULL;
-        if (job == NULL || job->state != STATE_CLEAR) {
+        struct subject *job = episode->culprit != nullptr ? observation_find(reader->observation, episode->key) : nullptr;
+        if (job == nullptr || job->state != STATE_CLEAR) {
             continue;
         }
-        if (json_object_get(known, episode->culprit) == NULL) {
+        if (json_object_get(known, episode->culprit) == nullptr) {
             json_t *found = reader_get(reader, request_path("/hosts/", episode->culprit, ""));
-            is_read = found != NULL || request_is_not_found(&reader->result);
-            json_object_set_new_nocheck(known, episode->culprit, found != NULL ? found : json_null());
+            is_read = found != nullptr || request_is_not_found(&reader->result);
+            json_object_set_new_nocheck(known, episode->culprit, found != nullptr ? found : json_null());
             reader->rows += ROWS_PER_REQUEST;
         }
         const json_t *host = json_object_get(known, episode->culprit);
@@ -284,14 +284,14 @@ static bool read_host_faults(struct reader *reader)
     bool is_read = true;
     for (size_t i = 0; is_read && i < reader->record->count; i++) {
         const char *key = reader->record->episodes[i].key;
-        if (key[0] != SUBJECT_HOST_FAULT || strchr(key, '/') == NULL ||
-            observation_find(reader->observation, key) != NULL) {
+        if (key[0] != SUBJECT_HOST_FAULT || strchr(key, '/') == nullptr ||
+            observation_find(reader->observation, key) != nullptr) {
             continue;
         }
         char *name = allocated(strndup(key + 1, (size_t)(strrchr(key, '/') - key - 1)));
         json_t *host = reader_get(reader, request_path("/hosts/", name, ""));
-        is_read = host != NULL || request_is_not_found(&reader->result);
-        if (host != NULL && (!result_has_string(host, "state", "up") || result_string(host, "phase")[0] != 0 ||
+        is_read = host != nullptr || request_is_not_found(&reader->result);
+        if (host != nullptr && (!result_has_string(host, "state", "up") || result_string(host, "phase")[0] != 0 ||
                              json_is_true(json_object_get(host, "drained")))) {
             observation_add_undecided(reader->observation, key);
         }
@@ -308,7 +308,7 @@ static bool read_missing_health(struct reader *reader, const json_t *page)
         return true;
     }
     json_t *cluster = reader_get(reader, allocated(strdup("/cluster")));
-    if (cluster == NULL) {
+    if (cluster == nullptr) {
         return false;
     }
     member_health_read(reader, page, cluster);
@@ -334,7 +334,7 @@ bool reader_run(struct reader *reader)
     reader->problems = allocated(json_array());
     reader->bulk = bulk_open(reader->observation, reader->record);
     json_t *page = read_problems(reader);
-    bool is_read = page != NULL && read_history(reader, &jobs, page);
+    bool is_read = page != nullptr && read_history(reader, &jobs, page);
     bulk_finish(reader->bulk, reader->problems);
     is_read = is_read && read_hosts(reader) && read_culprits(reader) && read_missing_health(reader, page);
     if (is_read) {

@@ -10,7 +10,7 @@
 
 bool receiver_is_configured(const struct receiver *receiver)
 {
-    return receiver->url_file != NULL || receiver->command != NULL;
+    return receiver->url_file != nullptr || receiver->command != nullptr;
 }
 
 bool receiver_is_ready(const struct receiver *receiver, uint64_t now_ms)
@@ -21,7 +21,7 @@ bool receiver_is_ready(const struct receiver *receiver, uint64_t now_ms)
 const struct message_format *receiver_format(struct receiver *receiver)
 {
     char url[SECRET_BYTES_MAX + 1];
-    if (receiver->url_file != NULL && !receiver->has_format && webhook_read_url(receiver, url)) {
+    if (receiver->url_file != nullptr && !receiver->has_format && webhook_read_url(receiver, url)) {
         receiver->format.body = body_format_of_url(url);
     }
     explicit_bzero(url, sizeof url);
@@ -31,10 +31,10 @@ const struct message_format *receiver_format(struct receiver *receiver)
 static void *receiver_send(void *context)
 {
     struct receiver *receiver = context;
-    (receiver->command != NULL ? shell_send : webhook_send)(receiver);
+    (receiver->command != nullptr ? shell_send : webhook_send)(receiver);
     atomic_store(&receiver->is_done, true);
     (void)eventfd_write(receiver->done_fd, 1);
-    return NULL;
+    return nullptr;
 }
 
 void receiver_start(struct receiver *receiver, struct message message, int done_fd)
@@ -57,7 +57,7 @@ uint64_t receiver_back_off_ms(uint64_t failures, uint64_t retry_after_ms)
 
 bool receiver_finish(struct receiver *receiver)
 {
-    (void)pthread_join(receiver->thread, NULL);
+    (void)pthread_join(receiver->thread, nullptr);
     const struct attempt *attempt = &receiver->attempt;
     message_close(&receiver->message);
     receiver->is_busy = false;

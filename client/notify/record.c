@@ -14,7 +14,7 @@ enum { CLOCK_STEP_MS = 60000 };
 
 static const char *culprit_text(const struct episode *episode)
 {
-    return episode->culprit != NULL ? episode->culprit : "";
+    return episode->culprit != nullptr ? episode->culprit : "";
 }
 
 /* Whether two versions of an episode differ in a way that must be stored for the next active notifier. */
@@ -28,7 +28,7 @@ static bool episode_differs(const struct episode *a, const struct episode *b)
 static void record_start_watermarks(struct record *record, int64_t now_ms)
 {
     int64_t *marks[] = {&record->jobs_ms, &record->hosts_ms, &record->unused_ms};
-    for (size_t i = 0; i < sizeof marks / sizeof *marks; i++) {
+    for (size_t i = 0; i < _Countof(marks); i++) {
         if (*marks[i] == 0 || *marks[i] > now_ms + CLOCK_STEP_MS) {
             *marks[i] = now_ms;
             record->is_changed = true;
@@ -100,11 +100,11 @@ static void update_episode(struct update *update, const struct episode *before, 
     int64_t watermark_ms = key_is_about_jobs(before->key) ? previous->jobs_ms : previous->hosts_ms;
     const struct episode_input input = {.observation = update->observation,
                                         .subject = subject,
-                                        .has_new_problem = subject != NULL && subject->problem_ms > watermark_ms,
-                                        .has_new_halt = subject != NULL && subject->halted_ms > watermark_ms};
+                                        .has_new_problem = subject != nullptr && subject->problem_ms > watermark_ms,
+                                        .has_new_halt = subject != nullptr && subject->halted_ms > watermark_ms};
     struct episode episode = *before;
     episode_update(&episode, update->rules, &input);
-    bool is_broken = subject != NULL && subject->state == STATE_BROKEN;
+    bool is_broken = subject != nullptr && subject->state == STATE_BROKEN;
     if (is_broken && record_may_omit(previous, episode.key)) {
         update_restore_omitted(update, &episode, subject);
     }
@@ -112,7 +112,7 @@ static void update_episode(struct update *update, const struct episode *before, 
     bool is_in_grace = is_broken && subject->grace_ms > 0;
     if (episode_has_begun(&episode) || is_in_grace) {
         episode.key = allocated(strdup(episode.key));
-        episode.culprit = episode.culprit != NULL ? allocated(strdup(episode.culprit)) : NULL;
+        episode.culprit = episode.culprit != nullptr ? allocated(strdup(episode.culprit)) : nullptr;
         update->next.episodes[update->next.count++] = episode;
     }
 }
@@ -125,7 +125,7 @@ static void update_all(struct update *update)
     for (size_t i = 0; i < update->observation->count; i++) {
         const struct subject *subject = &update->observation->list[i];
         while (old < previous->count && strcmp(previous->episodes[old].key, subject->key) < 0) {
-            update_episode(update, &previous->episodes[old++], NULL);
+            update_episode(update, &previous->episodes[old++], nullptr);
         }
         if (old < previous->count && strcmp(previous->episodes[old].key, subject->key) == 0) {
             update_episode(update, &previous->episodes[old++], subject);
@@ -134,7 +134,7 @@ static void update_all(struct update *update)
         }
     }
     while (old < previous->count) {
-        update_episode(update, &previous->episodes[old++], NULL);
+        update_episode(update, &previous->episodes[old++], nullptr);
     }
 }
 
@@ -213,7 +213,7 @@ void record_mark_delivered(struct record *record, int receiver, const struct dig
     record->is_changed = true;
     for (const struct change *change = digest->changes; change < digest->changes + digest->count; change++) {
         struct episode *episode = record_find(record, change->key);
-        if (episode != NULL) {
+        if (episode != nullptr) {
             episode_mark_delivered(episode, receiver, change);
         }
     }
@@ -227,7 +227,7 @@ static int episode_compare_key(const void *key, const void *episode)
 struct episode *record_find(const struct record *record, const char *key)
 {
     return record->count == 0
-               ? NULL
+               ? nullptr
                : bsearch(key, record->episodes, record->count, sizeof *record->episodes, episode_compare_key);
 }
 

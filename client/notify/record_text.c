@@ -37,7 +37,7 @@ static void number_write(FILE *out, uint64_t number)
  * problem, the problems told to the webhook, those told to the command, those open for the command, and those open for
  * the webhook. See news_was_told and news_is_open. */
 enum { SET_BITS = 5, LATEST_SET = 0 };
-_Static_assert(PROBLEMS - 1 == SET_BITS, "a further problem needs a new format");
+static_assert(PROBLEMS - 1 == SET_BITS, "a further problem needs a new format");
 static const unsigned told_sets[RECEIVERS] = {[RECEIVER_WEBHOOK] = 1, [RECEIVER_COMMAND] = 2};
 static const unsigned open_sets[RECEIVERS] = {[RECEIVER_COMMAND] = 3, [RECEIVER_WEBHOOK] = 4};
 
@@ -78,7 +78,7 @@ static void problems_unpack(struct episode *episode, uint64_t sets)
 
 char *record_encode(const struct record *record)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t len = 0;
     FILE *out = allocated(open_memstream(&text, &len));
     number_write(out, FORMAT);
@@ -125,11 +125,11 @@ char *record_encode(const struct record *record)
         number_write(out, (uint64_t)MIN(record->removed_ms, rewind_ms));
     }
     for (const struct episode *episode = record->episodes; episode < record->episodes + record->count; episode++) {
-        if (episode->culprit != NULL && ftell(out) < RECORD_BYTES_MAX - RESERVE_BYTES) {
+        if (episode->culprit != nullptr && ftell(out) < RECORD_BYTES_MAX - RESERVE_BYTES) {
             (void)fprintf(out, "%s %s ", episode->key, episode->culprit);
         }
     }
-    return allocated(fclose(out) == 0 ? text : NULL);
+    return allocated(fclose(out) == 0 ? text : nullptr);
 }
 
 struct parser {
@@ -144,7 +144,7 @@ static int64_t number_read(struct parser *parser)
         parser->is_bad = true;
         return 0;
     }
-    int64_t number = strtoll(parser->at, NULL, 16);
+    int64_t number = strtoll(parser->at, nullptr, 16);
     parser->at += len + 1;
     return number;
 }
@@ -161,7 +161,7 @@ static void episode_read(struct parser *parser, struct record *record)
     char key[KEY_BYTES];
     (void)snprintf(key, sizeof key, "%.*s%.*s", (int)shared, previous, (int)len, parser->at);
     parser->at += len + 1;
-    parser->is_bad = parser->is_bad || strcmp(key, previous) <= 0 || strchr("cghij", key[0]) == NULL;
+    parser->is_bad = parser->is_bad || strcmp(key, previous) <= 0 || strchr("cghij", key[0]) == nullptr;
     struct episode *episode = &record->episodes[record->count++];
     *episode = (struct episode){.key = allocated(strdup(key)), .state = STATE_SILENT};
     problems_unpack(episode, (uint64_t)number_read(parser));
@@ -172,11 +172,11 @@ static void episode_read(struct parser *parser, struct record *record)
 static void culprits_read(struct record *record, const char *text)
 {
     char *words = allocated(strndup(text, strcspn(text, "\n")));
-    char *rest = NULL;
-    for (char *key = strtok_r(words, " ", &rest); key != NULL; key = strtok_r(NULL, " ", &rest)) {
-        const char *culprit = strtok_r(NULL, " ", &rest);
+    char *rest = nullptr;
+    for (char *key = strtok_r(words, " ", &rest); key != nullptr; key = strtok_r(nullptr, " ", &rest)) {
+        const char *culprit = strtok_r(nullptr, " ", &rest);
         struct episode *episode = record_find(record, key);
-        if (culprit != NULL && episode != NULL && episode->culprit == NULL) {
+        if (culprit != nullptr && episode != nullptr && episode->culprit == nullptr) {
             episode->culprit = allocated(strdup(culprit));
         }
     }

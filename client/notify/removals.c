@@ -27,7 +27,7 @@ static int64_t due_until_ms(const json_t *notes, const struct record *record, in
 static bool is_being_reported(const struct record *record, const char *job)
 {
     const struct episode *episode = record_find_job(record, job);
-    return episode != NULL && episode->problem == PROBLEM_DOWN && episode_has_begun(episode);
+    return episode != nullptr && episode->problem == PROBLEM_DOWN && episode_has_begun(episode);
 }
 
 /* A "job_removed" note of GET /status can list several removed jobs, but its details describe only the job in its
@@ -35,7 +35,7 @@ static bool is_being_reported(const struct record *record, const char *job)
 static json_t *details_of(const json_t *note, const char *job)
 {
     if (!result_has_string(note, "name", job)) {
-        return NULL;
+        return nullptr;
     }
     return json_pack("{s:s, s:s, s:s, s:O*}", "reason", result_string(note, "code"), "text",
                      result_string(note, "text"), "host", result_string(note, "host"), "alternative",
@@ -54,7 +54,7 @@ static void note_observe(struct observation *observation, const struct record *r
     const json_t *jobs = json_object_get(note, "jobs");
     for (size_t i = 0; i < json_array_size(jobs); i++) {
         const char *job = json_string_value(json_array_get(jobs, i));
-        if (job != NULL && (is_new || is_being_reported(record, job))) {
+        if (job != nullptr && (is_new || is_being_reported(record, job))) {
             observation_add(observation, SUBJECT_JOB, job, subject, details_of(note, job));
         }
     }

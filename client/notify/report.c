@@ -23,8 +23,8 @@ char *report_append(const char *state, const struct report *report)
 struct report report_parse(const char *state)
 {
     struct report report = {0};
-    const char *mark = state != NULL ? strstr(state, MARK) : NULL;
-    if (mark != NULL) {
+    const char *mark = state != nullptr ? strstr(state, MARK) : nullptr;
+    if (mark != nullptr) {
         char *at;
         (void)strtoll(mark + strlen(MARK), &at, 10); /* skips the version */
         report.at_ms = strtoll(at, &at, 10);

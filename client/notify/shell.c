@@ -19,16 +19,16 @@ enum { WAIT_STEP_NS = 10000000, EXIT_NOT_FOUND = 127 };
 
 /* Runs in the child between fork and exec. The parent has other threads, so nothing here may allocate memory or take a
  * lock. */
-static _Noreturn void shell_exec(const char *line, int input, char **environment)
+[[noreturn]] static void shell_exec(const char *line, int input, char **environment)
 {
     sigset_t none;
     (void)setpgid(0, 0);
     (void)signal(SIGPIPE, SIG_DFL);
     (void)sigemptyset(&none);
-    (void)sigprocmask(SIG_SETMASK, &none, NULL);
+    (void)sigprocmask(SIG_SETMASK, &none, nullptr);
     if (dup2(input, STDIN_FILENO) >= 0) {
-        process_close_but(NULL, 0);
-        (void)execle("/bin/sh", "sh", "-c", line, (char *)NULL, environment);
+        process_close_but(nullptr, 0);
+        (void)execle("/bin/sh", "sh", "-c", line, (char *)nullptr, environment);
     }
     _exit(EXIT_NOT_FOUND);
 }
@@ -38,7 +38,7 @@ static pid_t shell_start(const struct receiver *receiver)
 {
     struct words environment = {0};
     words_add(&environment, "BATON_SUBJECT=%s", receiver->message.subject);
-    for (char **variable = environ; *variable != NULL; variable++) {
+    for (char **variable = environ; *variable != nullptr; variable++) {
         words_set_if_absent(&environment, *variable);
     }
     size_t len = strlen(receiver->message.body);
@@ -76,12 +76,12 @@ void shell_send(struct receiver *receiver)
     while (waitpid(pid, &status, WNOHANG) == 0) {
         if (clock_boot_ms() >= end_ms) {
             (void)kill(-pid, SIGKILL);
-            (void)waitpid(pid, NULL, 0);
+            (void)waitpid(pid, nullptr, 0);
             (void)snprintf(attempt->error, sizeof attempt->error, "killed after %s",
                            DURATION_TEXT(receiver->timeout_ms));
             return;
         }
-        (void)nanosleep(&(struct timespec){.tv_nsec = WAIT_STEP_NS}, NULL);
+        (void)nanosleep(&(struct timespec){.tv_nsec = WAIT_STEP_NS}, nullptr);
     }
     attempt->is_accepted = WIFEXITED(status) && WEXITSTATUS(status) == 0;
     (void)snprintf(attempt->error, sizeof attempt->error, WIFEXITED(status) ? "exit code %d" : "signal %d",

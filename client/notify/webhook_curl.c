@@ -53,13 +53,13 @@ static void response_quote(const struct response *response, const char *url, cha
 {
     char secrets[2 * SECRET_BYTES_MAX + 16];
     const char *path = strchr(strstr(url, "://") + 3, '/');
-    char *end = secrets + sprintf(secrets, "SECRET=%s", path != NULL ? path : "");
+    char *end = secrets + sprintf(secrets, "SECRET=%s", path != nullptr ? path : "");
     for (size_t len; *url != 0; url += len + (url[len] != 0 ? 1 : 0)) {
         len = strcspn(url, "/?&=:@#");
         end += len >= URL_SECRET_BYTES_MIN ? sprintf(end, "\n%.*s", (int)len, url) : 0;
     }
     char text[4 * RESPONSE_BYTES + 1];
-    excerpt_render(response->bytes, response->len, (char *[]){secrets, NULL}, text, sizeof text);
+    excerpt_render(response->bytes, response->len, (char *[]){secrets, nullptr}, text, sizeof text);
     explicit_bzero(secrets, sizeof secrets);
     size_t len = 0;
     const char *at = text;
@@ -79,8 +79,8 @@ static void response_quote(const struct response *response, const char *url, cha
 static bool response_says_too_long(const struct response *response)
 {
     static const char *const words[] = {"too long", "too_long", "too large", "too_large", "too big"};
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
-        if (strcasestr(response->bytes, words[i]) != NULL) {
+    for (size_t i = 0; i < _Countof(words); i++) {
+        if (strcasestr(response->bytes, words[i]) != nullptr) {
             return true;
         }
     }
@@ -97,7 +97,7 @@ static const char *response_explain_ignored(const struct response *response)
     if (strstr(response->bytes, "OK (rate limited)") == response->bytes) {
         return "OK (rate limited): the service has ignored the request, because the check gets too many";
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Fills `receiver->attempt` from the result of the request. A 2xx status normally means that the message was accepted,
@@ -112,7 +112,7 @@ static void webhook_judge(CURL *easy, CURLcode code, const char *url, const stru
     (void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
     (void)curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &retry_after);
     const char *ignored = response_explain_ignored(response);
-    if (ignored != NULL) {
+    if (ignored != nullptr) {
         (void)snprintf(attempt->error, sizeof attempt->error, "HTTP status %ld: %s", status, ignored);
         attempt->retry_after_ms = HEARTBEAT_MS; /* quick retries would exceed the limit of 5 pings a minute */
         return;
@@ -146,7 +146,7 @@ void webhook_send(struct receiver *receiver)
         struct response response = {0};
         char type[64];
         (void)snprintf(type, sizeof type, "Content-Type: %s", body_content_type(receiver->format.body));
-        struct curl_slist *headers = allocated(curl_slist_append(NULL, type));
+        struct curl_slist *headers = allocated(curl_slist_append(nullptr, type));
         headers = allocated(curl_slist_append(headers, "Expect:"));
         (void)curl_easy_setopt(easy, CURLOPT_URL, url);
         (void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
@@ -154,7 +154,7 @@ void webhook_send(struct receiver *receiver)
         (void)curl_easy_setopt(easy, CURLOPT_USERAGENT, "baton/" BATON_VERSION);
         (void)curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, response_append);
         (void)curl_easy_setopt(easy, CURLOPT_WRITEDATA, &response);
-        if (receiver->message.body != NULL) {
+        if (receiver->message.body != nullptr) {
             (void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers);
             (void)curl_easy_setopt(easy, CURLOPT_POSTFIELDS, receiver->message.body);
         }

@@ -44,7 +44,7 @@ void ask_open(struct ask *ask, struct run *run)
     *ask = (struct ask){
         .request = {.schedule = options->schedule,
                     .estimated_duration_ms = options->spec.estimate_ms,
-                    .occurrence = name != NULL                 ? name
+                    .occurrence = name != nullptr                 ? name
                                   : run->naming.awaits_trigger ? BATON_FIRING
                                                                : options->occurrence,
                     .idempotency_key = options->key,
@@ -52,7 +52,7 @@ void ask_open(struct ask *ask, struct run *run)
                              (options->spec.is_rolling && run->firing.rules.has_timetable ? BATON_KEEP_ORDER : 0u) |
                              (options->spec.overlap == OVERLAP_ALLOW ? BATON_OVERLAP : 0u) |
                              (options->keeps_timetable ? BATON_KEEP_TIMETABLE : 0u),
-                    .timetable = run->firing.rules.has_timetable ? &run->naming.declaration : NULL},
+                    .timetable = run->firing.rules.has_timetable ? &run->naming.declaration : nullptr},
         .ttl = ttl_choose(options),
     };
     ask->request.ttl_ms = ask->ttl.ms;
@@ -69,7 +69,7 @@ void ask_close(struct ask *ask)
 
 void ask_drop_key(struct ask *ask)
 {
-    ask->request.idempotency_key = NULL;
+    ask->request.idempotency_key = nullptr;
 }
 
 static void give_warning(void *context, const char *code, const char *line)
@@ -92,7 +92,7 @@ static enum baton_status take_reply(struct ask *ask, struct run *run)
 {
     struct acquire_reply *reply = &ask->reply;
     acquire_each_warning(&ask->request, reply, give_warning, run);
-    if (reply->lock != NULL) {
+    if (reply->lock != nullptr) {
         take_grant(run, reply);
     }
     return reply->result.status;
@@ -109,7 +109,7 @@ enum baton_status ask_send(struct ask *ask, struct run *run, uint64_t wait_ms)
 {
     struct acquire_reply *reply = &ask->reply;
     ask_close(ask);
-    if (ask->request.idempotency_key == NULL) {
+    if (ask->request.idempotency_key == nullptr) {
         if (!random_key(ask->drawn_key)) {
             return result_set(&reply->result, BATON_UNAVAILABLE, RANDOM_KEY_FAILED);
         }
@@ -150,7 +150,7 @@ void ask_declare(struct run *run, bool precedes_acquire)
         (void)json_object_set_new(body, "expected_every_ms",
                                   json_integer((json_int_t)run->options.spec.expected_every_ms));
     }
-    if (body != NULL &&
+    if (body != nullptr &&
         (!run->firing.rules.has_constraints ||
          json_object_set_new(body, "constraints", acquire_body_constraints(&run->options.spec.constraints)) == 0)) {
         struct baton_call call = {.method = "PUT",
@@ -159,7 +159,7 @@ void ask_declare(struct run *run, bool precedes_acquire)
                                   .may_repeat = true,
                                   .is_one_round = run->options.spec.has_expected_every};
         control_cancel_calls(&run->control, run->client, 0);
-        (void)baton_call(run->client, &call, NULL, NULL);
+        (void)baton_call(run->client, &call, nullptr, nullptr);
     }
     json_decref(body);
 }

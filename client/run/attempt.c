@@ -64,7 +64,7 @@ static void hear_lock(struct attempt *attempt)
     unsigned told = atomic_exchange(&attempt->told, 0);
     grant->is_lost = grant->is_lost || (told & (1u << BATON_LOST | 1u << BATON_OVER)) != 0;
     grant->is_revoked = grant->is_revoked || (told & 1u << BATON_REVOKED) != 0;
-    if (attempt->job == NULL) {
+    if (attempt->job == nullptr) {
         return;
     }
     job_extend(attempt->job, baton_lock_deadline_ns(grant->lock)); /* the deadline is in the past if the lock is lost */
@@ -78,13 +78,13 @@ static void hear_lock(struct attempt *attempt)
 static void hear_signals(struct attempt *attempt)
 {
     for (int number; (number = control_next_signal(&attempt->run->control)) != 0;) {
-        if (attempt->job != NULL && number == SIGTERM) {
+        if (attempt->job != nullptr && number == SIGTERM) {
             stop(attempt);
-        } else if (attempt->job != NULL) {
+        } else if (attempt->job != nullptr) {
             job_signal(attempt->job, number);
         }
     }
-    if (attempt->job != NULL && attempt->run->control.stop_signal != 0) {
+    if (attempt->job != nullptr && attempt->run->control.stop_signal != 0) {
         /* After a stop signal, background processes are not kept: a command that catches Ctrl-C and exits has not ended
          * by itself. */
         job_keep_nothing(attempt->job);
@@ -96,7 +96,7 @@ void attempt_hear(struct attempt *attempt, int timeout_ms)
     struct pollfd watched[] = {
         {.fd = attempt->run->control.events, .events = POLLIN},
         {.fd = attempt->news, .events = POLLIN},
-        {.fd = attempt->job != NULL ? job_fd(attempt->job) : -1, .events = POLLIN},
+        {.fd = attempt->job != nullptr ? job_fd(attempt->job) : -1, .events = POLLIN},
     };
     (void)poll(watched, 3, timeout_ms);
     hear_signals(attempt);
@@ -113,7 +113,7 @@ void attempt_rely_on(struct attempt *attempt, const json_t *lock, uint64_t sent_
         return;
     }
     keeper_close(own->keeper);
-    own->keeper = NULL;
+    own->keeper = nullptr;
     own->sent_ns = sent_ns;
     atomic_store(own->deadline_ns, deadline_of(&terms));
     attempt->is_extended = json_is_string(json_object_get(lock, "phase"));
@@ -154,13 +154,13 @@ static struct job_result run_job(struct attempt *attempt, struct job_options job
     job.reap_ms = run->grant.stop_times.reap_ms;
     job.stop_signal = run->options.stop_signal;
     job.held_fd = attempt->record.fd;
-    attempt->job = environment.is_broken ? NULL : job_start(&job, &result);
+    attempt->job = environment.is_broken ? nullptr : job_start(&job, &result);
     words_close(&environment);
-    while (attempt->job != NULL) {
+    while (attempt->job != nullptr) {
         attempt_hear(attempt, -1);
         bool was_waiting = result.work[0] != 0;
-        attempt->job = job_poll(attempt->job, &result) ? NULL : attempt->job;
-        if (attempt->job != NULL && result.work[0] != 0) {
+        attempt->job = job_poll(attempt->job, &result) ? nullptr : attempt->job;
+        if (attempt->job != nullptr && result.work[0] != 0) {
             await_work(attempt, result.work, !was_waiting);
         }
     }
@@ -196,8 +196,8 @@ static struct job_result execute(struct attempt *attempt)
         .kill_after_ms = run->grant.stop_times.kill_after_ms,
         .keeps_children = spec->children == CHILDREN_KEEP,
         .wait_ms = CLOCK_HOUR_MS,
-        .note_group = needs_own_group(run) ? record_note_group : NULL,
-        .output_fds = run->relay.shared != NULL ? run->relay.fds : NULL,
+        .note_group = needs_own_group(run) ? record_note_group : nullptr,
+        .output_fds = run->relay.shared != nullptr ? run->relay.fds : nullptr,
     };
     /* A failed command's daemons must not run beside the next try. */
     bool is_last_try = run->report.attempts > spec->retry && run->grant.attempts_left == 0;
@@ -258,8 +258,8 @@ char *attempt_run_query(struct attempt *attempt, char *const *command, uint64_t 
     const struct job_result result =
         run_check(attempt, (struct job_options){.command = command, .max_runtime_ms = limit_ms}, 0, &relay);
     run_capture_check(run, &relay);
-    bool has_output = result.end == JOB_EXITED && result.exit_code == 0 && run->check_output != NULL;
-    char *output = has_output ? strndup(run->check_output->tail, run->check_output->len) : NULL;
+    bool has_output = result.end == JOB_EXITED && result.exit_code == 0 && run->check_output != nullptr;
+    char *output = has_output ? strndup(run->check_output->tail, run->check_output->len) : nullptr;
     run_capture_clear_check(run);
     return output;
 }
@@ -371,12 +371,12 @@ static enum firing_event conclude(struct attempt *attempt)
     if (is_success) {
         relay_note_success(&run->relay);
     }
-    json_t *success = is_success && attempt->result.survivors == 0 ? json_integer(attempt->result.exit_code) : NULL;
+    json_t *success = is_success && attempt->result.survivors == 0 ? json_integer(attempt->result.exit_code) : nullptr;
     (void)record_append(&attempt->record, json_pack("{s:n, s:o?}", "turn", "succeeded_with", success));
     relay_finish(&run->relay);
     relay_flush(&run->relay, LAST_LINES_MS);
     if (run->control.terminal_signal == SIGINT && (attempt->result.signal == SIGINT || attempt->result.is_unfinished ||
-                                                   (run->report.step != NULL && !is_success))) {
+                                                   (run->report.step != nullptr && !is_success))) {
         run->dies_of = SIGINT;
     }
     if (attempt->has_rebooted && !is_success) {
@@ -399,13 +399,13 @@ static enum firing_event end_turn(struct attempt *attempt, enum reboot_end reboo
         run->report.outcome = "rebooting";
         record_leave(&attempt->record);
         baton_forget(run->grant.lock);
-        run->grant.lock = NULL;
+        run->grant.lock = nullptr;
         return FIRING_FINISHED;
     }
     if (reboot == REBOOT_DONE) {
         attempt_verify(attempt);
     }
-    run->report.duration_ms += run->report.step != NULL ? clock_boot_ms() - began_ms : 0;
+    run->report.duration_ms += run->report.step != nullptr ? clock_boot_ms() - began_ms : 0;
     return conclude(attempt);
 }
 
@@ -413,7 +413,7 @@ static enum firing_event supervise(struct attempt *attempt)
 {
     struct run *run = attempt->run;
     if (run->grant.delay_ms > 0 && !rest(attempt, run->grant.delay_ms, false)) {
-        run_abandon(run, NULL);
+        run_abandon(run, nullptr);
         return FIRING_HANDED_BACK;
     }
     if (!run_read_environment_file(run)) {
@@ -428,11 +428,11 @@ static enum firing_event supervise(struct attempt *attempt)
     }
     begin_report(run);
     open_record(attempt);
-    if (run->options.spec.reboot_if != NULL && !record_sync(&attempt->record)) {
+    if (run->options.spec.reboot_if != nullptr && !record_sync(&attempt->record)) {
         attempt->result = (struct job_result){.end = JOB_NO_PROCESS, .exit_code = -1, .error = errno};
         (void)snprintf(run->report.text, sizeof run->report.text,
                        "reboot_if needs a STATE_DIRECTORY in which the turn can be stored: %s",
-                       run->handover.records != NULL ? strerror(errno) : "it is not set");
+                       run->handover.records != nullptr ? strerror(errno) : "it is not set");
         return conclude(attempt);
     }
     run->report.started_ms = clock_wall_ms();
@@ -466,11 +466,11 @@ static enum firing_event resume(struct attempt *attempt)
     record_read(attempt->record.path, &stored);
     attempt->has_rebooted = stored.has_rebooted;
     json_decref(stored.notes);
-    if (refusal.outcome != NULL || run->options.spec.reboot_if == NULL ||
+    if (refusal.outcome != nullptr || run->options.spec.reboot_if == nullptr ||
         !run_options_stop_times(&run->options, run->grant.ttl_ms, &run->grant.stop_times)) {
         attempt_begin_step(attempt, "the reboot");
         attempt_fail(attempt, "the turn can't go on: %s",
-                     run->options.spec.reboot_if == NULL ? "the job was removed, or no longer has reboot_if"
+                     run->options.spec.reboot_if == nullptr ? "the job was removed, or no longer has reboot_if"
                                                          : refusal.text);
         return conclude(attempt);
     }

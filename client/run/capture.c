@@ -22,7 +22,7 @@ static bool open_with_mail(struct run *run, struct relay_options relay)
     char program[PATH_MAX];
     struct words environment = {0};
     char *const *line = run->options.spec.command;
-    while (line[1] != NULL) {
+    while (line[1] != nullptr) {
         line++;
     }
     (void)snprintf(program, sizeof program, "%s", run->options.mailer);
@@ -40,7 +40,7 @@ static bool open_with_mail(struct run *run, struct relay_options relay)
 void run_archive_begin(struct run *run)
 {
     char records[PATH_MAX];
-    if (run->options.spec.keep_output == 0 || run->handover.records == NULL) {
+    if (run->options.spec.keep_output == 0 || run->handover.records == nullptr) {
         return;
     }
     struct archive_run own = {.planned_s = run->firing.planned_ms / CLOCK_SECOND_MS,
@@ -74,7 +74,7 @@ bool run_capture_open(struct run *run)
                                         .schedule = options->schedule,
                                         .occurrence = run_occurrence(run),
                                         .user = run->user};
-    if (options->mailer != NULL) {
+    if (options->mailer != nullptr) {
         return open_with_mail(run, relay);
     }
     return (!options->spec.is_labelled && !options->spec.reports_output && run->archive == 0) ||
@@ -85,7 +85,7 @@ void run_capture_check(struct run *run, struct relay *relay)
 {
     relay_finish(relay);
     struct relay_output *output = relay_copy_output(relay);
-    if (output != NULL) {
+    if (output != nullptr) {
         free(run->check_output);
         run->check_output = output;
     }
@@ -96,7 +96,7 @@ void run_capture_check(struct run *run, struct relay *relay)
 void run_capture_clear_check(struct run *run)
 {
     free(run->check_output);
-    run->check_output = NULL;
+    run->check_output = nullptr;
 }
 
 /* Returns a copy of the output of the command, or of the latest step after it, which the caller frees. Returns NULL if
@@ -104,13 +104,13 @@ void run_capture_clear_check(struct run *run)
 static struct relay_output *copy_reported_output(const struct run *run)
 {
     if (!run->options.spec.reports_output) {
-        return NULL;
+        return nullptr;
     }
-    if (run->report.step == NULL) {
+    if (run->report.step == nullptr) {
         return relay_copy_output(&run->relay);
     }
-    struct relay_output *copy = run->check_output != NULL ? malloc(sizeof *copy) : NULL;
-    if (copy != NULL) {
+    struct relay_output *copy = run->check_output != nullptr ? malloc(sizeof *copy) : nullptr;
+    if (copy != nullptr) {
         *copy = *run->check_output;
     }
     return copy;
@@ -125,7 +125,7 @@ static void add_api_token(struct words *variables, const struct baton *client)
     struct stat file;
     if (client->piped_secret.has_delivered) {
         words_add(variables, "TOKEN=%s", client->piped_secret.text);
-    } else if (client->token_file != NULL && stat(client->token_file, &file) == 0 && S_ISREG(file.st_mode) &&
+    } else if (client->token_file != nullptr && stat(client->token_file, &file) == 0 && S_ISREG(file.st_mode) &&
                secret_read(client->token_file, secret, why, sizeof why) == SECRET_OK) {
         words_add(variables, "TOKEN=%s", secret);
     }
@@ -139,8 +139,8 @@ static void list_variables(const struct run *run, struct words *variables)
     run_environment(run, variables);
     for (size_t i = 0; i < variables->count; i++) {
         char *variable = variables->list[i];
-        const char *value = strncmp(variable, "BATON_TOKEN=", 12) == 0 ? variable + 12 : NULL;
-        if (value != NULL && value[strspn(value, "0123456789")] == 0) {
+        const char *value = strncmp(variable, "BATON_TOKEN=", 12) == 0 ? variable + 12 : nullptr;
+        if (value != nullptr && value[strspn(value, "0123456789")] == 0) {
             variable[0] = 0;
         }
     }
@@ -158,8 +158,8 @@ void run_capture_quote(const struct run *run, char message[RUN_TEXT_BYTES])
 {
     size_t len = strlen(message);
     size_t begin = len > 0 ? len + 1 : 0;
-    struct relay_output *output = begin < RUN_TEXT_BYTES ? copy_reported_output(run) : NULL;
-    if (output == NULL) {
+    struct relay_output *output = begin < RUN_TEXT_BYTES ? copy_reported_output(run) : nullptr;
+    if (output == nullptr) {
         return;
     }
     struct words variables = {0};
@@ -177,7 +177,7 @@ void run_capture_quote(const struct run *run, char message[RUN_TEXT_BYTES])
 int run_capture_export(const struct run *run)
 {
     struct relay_output *output = copy_reported_output(run);
-    int fd = output != NULL ? memfd_create("output", MFD_CLOEXEC) : -1;
+    int fd = output != nullptr ? memfd_create("output", MFD_CLOEXEC) : -1;
     if (fd >= 0) {
         (void)!pwrite(fd, output->tail, output->len, 0);
     }

@@ -128,7 +128,7 @@ static void keep_output(struct check *check)
 {
     relay_finish(&check->relay);
     struct relay_output *output = relay_copy_output(&check->relay);
-    (void)excerpt_for_log(output != NULL ? &output->screen : NULL, check->outputs[check->step]);
+    (void)excerpt_for_log(output != nullptr ? &output->screen : nullptr, check->outputs[check->step]);
     free(output);
     relay_flush(&check->relay, RELAY_END_MS);
     relay_close(&check->relay);
@@ -137,7 +137,7 @@ static void keep_output(struct check *check)
 /* Starts the command of the current step. If it can't start, records the error in the verdict and returns false. */
 static bool start_command(struct check *check)
 {
-    static char *const no_variables[] = {NULL};
+    static char *const no_variables[] = {nullptr};
     const struct relay_options silent = {.is_silent = true, .schedule = "", .user = check->user};
     int nowhere = relay_open(&check->relay, &silent) ? open("/dev/null", O_RDONLY | O_CLOEXEC) : -1;
     const int output = check->relay.fds[0];
@@ -146,7 +146,7 @@ static bool start_command(struct check *check)
     uint64_t limit_ns = deadline_now_ns() + (uint64_t)CHECK_LIMIT_S * 1000 * NS_PER_MS;
     const struct job_options options = {
         .command = check->commands[check->step].list,
-        .environment = check->environment.list != NULL ? check->environment.list : no_variables,
+        .environment = check->environment.list != nullptr ? check->environment.list : no_variables,
         .heritage = &heritage,
         .user = check->user,
         .directory = check->directory,
@@ -159,7 +159,7 @@ static bool start_command(struct check *check)
         check->job = job_start(&options, &result);
         (void)close(nowhere);
     }
-    if (check->job == NULL) {
+    if (check->job == nullptr) {
         keep_output(check);
         add_verdict(check, decline_unstarted(check->step, strerror(result.error)));
         return false;
@@ -192,7 +192,7 @@ static bool open_stage_pipe(int ends[2])
 
 static bool copy_words(struct words *words, char *const *list)
 {
-    for (; list != NULL && *list != NULL; list++) {
+    for (; list != nullptr && *list != nullptr; list++) {
         words_add(words, "%s", *list);
     }
     return !words->is_broken;
@@ -208,26 +208,26 @@ static bool check_open(struct check *check, const struct check_options *options,
     if (check->events < 0 || !copy_words(&check->commands[STEP_SKIP_IF], options->skip_if) ||
         !copy_words(&check->commands[STEP_ONLY_IF], options->only_if) ||
         !copy_words(&check->commands[STEP_STAGE], options->stage) ||
-        (options->stage != NULL && !open_stage_pipe(check->stage_pipe)) ||
+        (options->stage != nullptr && !open_stage_pipe(check->stage_pipe)) ||
         !copy_words(&check->environment, options->environment) ||
-        (options->directory != NULL && (check->directory = strdup(options->directory)) == NULL)) {
+        (options->directory != nullptr && (check->directory = strdup(options->directory)) == nullptr)) {
         (void)snprintf(why, why_size, "%s", strerror(errno));
         return false;
     }
-    return options->user == NULL || check->user != NULL ||
-           (check->user = user_open(options->user, why, why_size)) != NULL;
+    return options->user == nullptr || check->user != nullptr ||
+           (check->user = user_open(options->user, why, why_size)) != nullptr;
 }
 
 struct check *check_start(const struct check_options *options, struct decline *decline)
 {
     char why[256] = "out of memory";
     struct check *check = malloc(sizeof *check);
-    if (check == NULL) {
+    if (check == nullptr) {
         user_close(options->account);
     }
-    if (check == NULL || !check_open(check, options, why, sizeof why)) {
-        *decline = decline_unstarted(options->skip_if != NULL   ? STEP_SKIP_IF
-                                     : options->only_if != NULL ? STEP_ONLY_IF
+    if (check == nullptr || !check_open(check, options, why, sizeof why)) {
+        *decline = decline_unstarted(options->skip_if != nullptr   ? STEP_SKIP_IF
+                                     : options->only_if != nullptr ? STEP_ONLY_IF
                                                                 : STEP_STAGE,
                                      why);
     } else if (start_next(check, STEP_SKIP_IF)) {
@@ -236,7 +236,7 @@ struct check *check_start(const struct check_options *options, struct decline *d
         *decline = check->verdict;
     }
     check_close(check);
-    return NULL;
+    return nullptr;
 }
 
 int check_fd(const struct check *check)
@@ -252,7 +252,7 @@ bool check_poll(struct check *check, struct decline *decline)
     if (!job_poll(check->job, &result)) {
         return false;
     }
-    check->job = NULL;
+    check->job = nullptr;
     keep_output(check);
     add_verdict(check, judge(check, &result));
     bool is_over = !start_next(check, check->step + 1);
@@ -279,7 +279,7 @@ void check_log_output(const struct check *check, struct check_log *log, check_si
 
 void check_stop(struct check *check)
 {
-    if (check->job != NULL && !check->is_stopped) {
+    if (check->job != nullptr && !check->is_stopped) {
         job_stop(check->job);
     }
     check->is_stopped = true;
@@ -287,11 +287,11 @@ void check_stop(struct check *check)
 
 void check_close(struct check *check)
 {
-    if (check == NULL) {
+    if (check == nullptr) {
         return;
     }
     const int fds[] = {check->events, check->stage_pipe[0], check->stage_pipe[1]};
-    for (size_t i = 0; i < sizeof fds / sizeof fds[0]; i++) {
+    for (size_t i = 0; i < _Countof(fds); i++) {
         if (fds[i] >= 0) {
             (void)close(fds[i]);
         }

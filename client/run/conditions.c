@@ -18,7 +18,7 @@ static struct check *start(const struct run *run, struct decline *decline)
                                           .is_directory_optional = run->handover.is_directory_optional,
                                           .left_ms = firing_check_ms(&run->firing, clock_wall_ms())};
     *decline = (struct decline){DECLINE_CONDITION, "the check can't start: out of memory", .is_error = true};
-    struct check *check = environment.is_broken ? NULL : check_start(&options, decline);
+    struct check *check = environment.is_broken ? nullptr : check_start(&options, decline);
     words_close(&environment);
     return check;
 }
@@ -32,7 +32,7 @@ enum firing_event run_check_conditions(struct run *run)
 {
     struct decline decline;
     struct check *check = start(run, &decline);
-    while (check != NULL && !check_poll(check, &decline)) {
+    while (check != nullptr && !check_poll(check, &decline)) {
         struct pollfd watched[] = {{.fd = run->control.events, .events = POLLIN},
                                    {.fd = check_fd(check), .events = POLLIN}};
         if (control_poll(&run->control)) {
@@ -40,7 +40,7 @@ enum firing_event run_check_conditions(struct run *run)
         }
         (void)poll(watched, 2, -1);
     }
-    if (check != NULL) {
+    if (check != nullptr) {
         check_log_output(check, &run->check_log, log_output, run);
     }
     check_close(check);
@@ -61,7 +61,7 @@ enum firing_event run_recheck_conditions(struct run *run)
 {
     json_t *before = run_get_halt(run);
     enum firing_event event = run_check_conditions(run);
-    json_t *after = event == FIRING_CHECK_PASSED && json_is_null(before) ? run_get_halt(run) : NULL;
+    json_t *after = event == FIRING_CHECK_PASSED && json_is_null(before) ? run_get_halt(run) : nullptr;
     if (json_is_object(after)) {
         run->decline = (struct decline){DECLINE_CONDITION, .message = "the job was halted during its checks"};
         event = FIRING_DECLINED;

@@ -17,10 +17,10 @@ bool control_open(struct control *control, const struct run_options *options, st
     static const int heard[] = {SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2, SIGALRM};
     sigset_t signals;
     (void)sigemptyset(&signals);
-    for (size_t i = 0; i < sizeof heard / sizeof heard[0]; i++) {
+    for (size_t i = 0; i < _Countof(heard); i++) {
         (void)sigaddset(&signals, heard[i]);
     }
-    (void)sigprocmask(SIG_BLOCK, &signals, NULL);
+    (void)sigprocmask(SIG_BLOCK, &signals, nullptr);
     control->ignored = heritage->ignored;
     control->signals = signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK);
     control->events = epoll_create1(EPOLL_CLOEXEC);

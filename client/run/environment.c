@@ -27,12 +27,12 @@ static bool is_dropped(const char *variable)
     if (strncmp(variable, "BATON_", 6) != 0) {
         return false;
     }
-    for (const struct key *key = spec_keys; key->name != NULL; key++) {
-        if (key->variable != NULL && is_named(variable, key->variable)) {
+    for (const struct key *key = spec_keys; key->name != nullptr; key++) {
+        if (key->variable != nullptr && is_named(variable, key->variable)) {
             return true;
         }
     }
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; i < _Countof(names); i++) {
         if (is_named(variable + 6, names[i])) {
             return true;
         }
@@ -49,20 +49,20 @@ static char *unwrap(const struct run *run, char *variable)
     }
     if (strncmp(variable, RUN_DEFAULT_ENV_PREFIX, strlen(RUN_DEFAULT_ENV_PREFIX)) == 0) {
         char *preset = variable + strlen(RUN_DEFAULT_ENV_PREFIX);
-        return words_get(&run->environment_file.variables, preset) == NULL ? preset : NULL;
+        return words_get(&run->environment_file.variables, preset) == nullptr ? preset : nullptr;
     }
     size_t length = strlen(RUN_USER_ENV_PREFIX);
-    return run->user != NULL && strncmp(variable, RUN_USER_ENV_PREFIX, length) == 0 ? variable + length : NULL;
+    return run->user != nullptr && strncmp(variable, RUN_USER_ENV_PREFIX, length) == 0 ? variable + length : nullptr;
 }
 
 /* Whether the job sets the variable `name` with a prefix (see `unwrap`). `name` ends at a zero byte or at "=". */
 static bool is_wrapped(const struct run *run, const char *name, bool counts_defaults)
 {
     size_t length = strcspn(name, "=");
-    for (char **entry = environ; *entry != NULL; entry++) {
+    for (char **entry = environ; *entry != nullptr; entry++) {
         bool counts = counts_defaults || strncmp(*entry, RUN_DEFAULT_ENV_PREFIX, strlen(RUN_DEFAULT_ENV_PREFIX)) != 0;
-        const char *set = counts ? unwrap(run, *entry) : NULL;
-        if (set != NULL && strncmp(set, name, length) == 0 && set[length] == '=') {
+        const char *set = counts ? unwrap(run, *entry) : nullptr;
+        if (set != nullptr && strncmp(set, name, length) == 0 && set[length] == '=') {
             return true;
         }
     }
@@ -72,7 +72,7 @@ static bool is_wrapped(const struct run *run, const char *name, bool counts_defa
 /* Whether the job sets the variable `name` itself, with a prefix or in its environment file. */
 static bool is_overridden(const struct run *run, const char *name)
 {
-    return is_wrapped(run, name, true) || words_get(&run->environment_file.variables, name) != NULL;
+    return is_wrapped(run, name, true) || words_get(&run->environment_file.variables, name) != nullptr;
 }
 
 static bool overrides_file(const void *run, const char *name)
@@ -91,7 +91,7 @@ bool run_read_environment_file(struct run *run)
  * BATON_TOKEN_FILE, because another user must not learn where the caller's API token is. */
 static bool is_callers(const struct run *run, const char *variable)
 {
-    if (run->user == NULL) {
+    if (run->user == nullptr) {
         return false;
     }
     if (is_named(variable, "BATON_TOKEN_FILE")) {
@@ -102,7 +102,7 @@ static bool is_callers(const struct run *run, const char *variable)
 
 static bool is_inherited(const struct run *run, const char *variable)
 {
-    bool is_stale = run->options.spec.directory != NULL && is_named(variable, "PWD");
+    bool is_stale = run->options.spec.directory != nullptr && is_named(variable, "PWD");
     bool is_cleaned = run->options.has_clean_environment && !is_named(variable, CLIENT_FILE_VARIABLE);
     return !is_cleaned && !is_stale && !is_dropped(variable) && !is_callers(run, variable) &&
            !is_overridden(run, variable);
@@ -111,7 +111,7 @@ static bool is_inherited(const struct run *run, const char *variable)
 /* Adds a variable, unless `value` is NULL or the job sets the variable itself. */
 static void add(struct words *environment, const struct run *run, const char *name, const char *value)
 {
-    if (value != NULL && !is_overridden(run, name)) {
+    if (value != nullptr && !is_overridden(run, name)) {
         words_add(environment, "%s=%s", name, value);
     }
 }
@@ -135,35 +135,35 @@ static void add_planned_at(struct words *environment, const struct run *run)
 {
     char instant[CLOCK_TEXT_BYTES];
     int64_t planned_s = 0;
-    const char *granted = run->grant.lock != NULL ? baton_lock_planned_at(run->grant.lock) : NULL;
-    bool is_instant = datetime_parse(granted != NULL ? granted : run->firing.name, &planned_s);
+    const char *granted = run->grant.lock != nullptr ? baton_lock_planned_at(run->grant.lock) : nullptr;
+    bool is_instant = datetime_parse(granted != nullptr ? granted : run->firing.name, &planned_s);
     clock_format_s(is_instant ? planned_s : run->firing.planned_ms / CLOCK_SECOND_MS, instant);
     add(environment, run, "BATON_PLANNED_AT", instant);
 }
 
 void run_environment(const struct run *run, struct words *environment)
 {
-    for (char **entry = environ; *entry != NULL; entry++) {
+    for (char **entry = environ; *entry != nullptr; entry++) {
         const char *set = unwrap(run, *entry);
-        if (set != NULL || is_inherited(run, *entry)) {
-            words_add(environment, "%s", set != NULL ? set : *entry);
+        if (set != nullptr || is_inherited(run, *entry)) {
+            words_add(environment, "%s", set != nullptr ? set : *entry);
         }
     }
     for (size_t i = 0; i < run->environment_file.variables.count; i++) {
         words_set_if_absent(environment, run->environment_file.variables.list[i]);
     }
-    const struct user *account = run->user != NULL ? run->user : &(const struct user){0};
+    const struct user *account = run->user != nullptr ? run->user : &(const struct user){0};
     const char *directory = run->options.spec.directory;
     add(environment, run, "BATON_SCHEDULE", run->options.schedule);
     add(environment, run, "BATON_HOLDER", baton_holder(run->client));
     /* The lock's variables are set from the command's first start on, so the checks before it don't get them. */
-    if (run->report.attempts > 0 && run->report.outcome == NULL) {
+    if (run->report.attempts > 0 && run->report.outcome == nullptr) {
         add_lock(environment, run);
     }
     add_planned_at(environment, run);
     add(environment, run, "BATON_PREFIX", run->options.prefix);
     add(environment, run, "BATON_OCCURRENCE", run_occurrence(run));
-    add(environment, run, "PWD", directory != NULL && directory[0] == '/' ? directory : NULL);
+    add(environment, run, "PWD", directory != nullptr && directory[0] == '/' ? directory : nullptr);
     add(environment, run, "HOME", account->home);
     add(environment, run, "USER", account->name);
     add(environment, run, "LOGNAME", account->name);

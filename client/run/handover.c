@@ -13,11 +13,11 @@ static bool put_commands(json_t *message, const struct spec *spec)
 {
     json_t *commands = json_object();
     bool is_put = json_object_set_new(message, "commands", commands) == 0;
-    for (const struct key *key = spec_keys; is_put && key->name != NULL; key++) {
-        char *const *word = key_is_run_command(key) ? *(char **const *)((const char *)spec + key->offset) : NULL;
-        json_t *list = word != NULL ? json_array() : NULL;
-        is_put = word == NULL || json_object_set_new(commands, key->name, list) == 0;
-        for (; is_put && word != NULL && *word != NULL; word++) {
+    for (const struct key *key = spec_keys; is_put && key->name != nullptr; key++) {
+        char *const *word = key_is_run_command(key) ? *(char **const *)((const char *)spec + key->offset) : nullptr;
+        json_t *list = word != nullptr ? json_array() : nullptr;
+        is_put = word == nullptr || json_object_set_new(commands, key->name, list) == 0;
+        for (; is_put && word != nullptr && *word != nullptr; word++) {
             is_put = json_array_append_new(list, json_string(*word)) == 0;
         }
     }
@@ -26,13 +26,13 @@ static bool put_commands(json_t *message, const struct spec *spec)
 
 bool handover_get_commands(const struct handover *handover, struct spec *spec, struct client_arena **arena)
 {
-    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+    for (const struct key *key = spec_keys; key->name != nullptr; key++) {
         const json_t *list = json_object_get(json_object_get(handover->message, "commands"), key->name);
-        if (list == NULL) {
+        if (list == nullptr) {
             continue;
         }
         char **command = client_arena_alloc(arena, (json_array_size(list) + 1) * sizeof *command);
-        if (command == NULL) {
+        if (command == nullptr) {
             return false;
         }
         for (size_t i = 0; i < json_array_size(list); i++) {
@@ -101,7 +101,7 @@ bool handover_receive(int channel, struct handover *handover, struct firing *fir
 {
     char bytes[HANDOVER_MESSAGE_BYTES];
     ssize_t len = recv(channel, bytes, sizeof bytes, MSG_DONTWAIT);
-    json_t *message = len > 0 ? json_loadb(bytes, (size_t)len, 0, NULL) : NULL;
+    json_t *message = len > 0 ? json_loadb(bytes, (size_t)len, 0, nullptr) : nullptr;
     *handover = (struct handover){
         .grant = json_object_get(message, "grant"),
         .timetable = json_object_get(message, "timetable"),
@@ -131,7 +131,7 @@ bool handover_receive(int channel, struct handover *handover, struct firing *fir
     firing->planned_ms = integer_of(message, "planned_ms");
     firing->window_end_ms = integer_of(message, "window_end_ms");
     firing->last_start_ms = integer_of(message, "last_start_ms");
-    return handover->grant != NULL && handover->endpoint != NULL;
+    return handover->grant != nullptr && handover->endpoint != nullptr;
 }
 
 void handover_close(struct handover *handover)

@@ -14,8 +14,8 @@ enum { QUERY_LIMIT_MS = 10000 };
 static const char *next_string(char **rest)
 {
     char *begin = strchr(*rest, '"');
-    if (begin == NULL) {
-        return NULL;
+    if (begin == nullptr) {
+        return nullptr;
     }
     for (char *at = begin + 1; *at != 0; at++) {
         if (*at == '"') {
@@ -27,7 +27,7 @@ static const char *next_string(char **rest)
             at++;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Finds the first inhibitor that blocks a shutdown in busctl's reply, which looks like this:
@@ -40,10 +40,10 @@ static void find_in_reply(char *reply, char inhibitor[INHIBITOR_BYTES])
         const char *who = next_string(&reply);
         const char *why = next_string(&reply);
         const char *mode = next_string(&reply);
-        if (what == NULL || who == NULL || why == NULL || mode == NULL) {
+        if (what == nullptr || who == nullptr || why == nullptr || mode == nullptr) {
             return;
         }
-        if (strstr(what, "shutdown") != NULL && strcmp(mode, "block") == 0) {
+        if (strstr(what, "shutdown") != nullptr && strcmp(mode, "block") == 0) {
             (void)snprintf(inhibitor, INHIBITOR_BYTES, "%.100s (%.100s)", who, why);
             result_make_utf8(inhibitor);
             return;
@@ -55,10 +55,10 @@ void inhibitor_update(struct attempt *attempt, char inhibitor[INHIBITOR_BYTES])
 {
     static const char *const query[] = {
         "busctl",         "call", "org.freedesktop.login1", "/org/freedesktop/login1", "org.freedesktop.login1.Manager",
-        "ListInhibitors", NULL};
+        "ListInhibitors", nullptr};
     char *output = attempt_run_query(attempt, (char *const *)query, QUERY_LIMIT_MS);
-    char *reply = output != NULL ? strstr(output, "a(ssssuu)") : NULL;
-    if (reply != NULL) {
+    char *reply = output != nullptr ? strstr(output, "a(ssssuu)") : nullptr;
+    if (reply != nullptr) {
         inhibitor[0] = 0;
         find_in_reply(reply, inhibitor);
     }

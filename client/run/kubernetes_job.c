@@ -25,7 +25,7 @@ static bool is_job_name(const char *name)
 static bool planned_time(const char *name, int64_t *planned_s)
 {
     const char *dash = strrchr(name, '-');
-    if (dash == NULL || dash[1] < '1' || dash[1] > '9') {
+    if (dash == nullptr || dash[1] < '1' || dash[1] > '9') {
         return false;
     }
     char *end;
@@ -43,7 +43,7 @@ static bool planned_time(const char *name, int64_t *planned_s)
 static void take_plain_lock(struct run_options *options)
 {
     struct spec *spec = &options->spec;
-    options->occurrence = spec->cron = spec->every = spec->timezone = NULL;
+    options->occurrence = spec->cron = spec->every = spec->timezone = nullptr;
     options->standby = options->keeps_timetable = spec->has_window = spec->has_attempts = false;
     spec->retry_delay_ms = spec->retry > 0 ? spec->retry_delay_ms : 0;
 }
@@ -51,7 +51,7 @@ static void take_plain_lock(struct run_options *options)
 bool kubernetes_job_apply(struct run_options *options)
 {
     const char *name = options->kubernetes_job;
-    if (name == NULL) {
+    if (name == nullptr) {
         return true;
     }
     if (!is_job_name(name)) {
@@ -60,7 +60,7 @@ bool kubernetes_job_apply(struct run_options *options)
                          name);
         return false;
     }
-    if (options->occurrence != NULL) {
+    if (options->occurrence != nullptr) {
         command_complain("--kubernetes-job and --occurrence both name the firing: remove one");
         return false;
     }

@@ -111,8 +111,8 @@ static struct firing_response respond_to_request(struct loop *loop, enum baton_s
     }
     loop->last_refusal = (struct baton_result){0};
     const char *granted = baton_lock_occurrence(run->grant.lock);
-    bool is_named_by_service = run->options.occurrence == NULL || strcmp(run->options.occurrence, BATON_FIRING) == 0;
-    if (granted != NULL && is_named_by_service && (!firing->rules.has_timetable || run->naming.awaits_trigger)) {
+    bool is_named_by_service = run->options.occurrence == nullptr || strcmp(run->options.occurrence, BATON_FIRING) == 0;
+    if (granted != nullptr && is_named_by_service && (!firing->rules.has_timetable || run->naming.awaits_trigger)) {
         if (run->has_attempted && strcmp(granted, firing->name) != 0) {
             firing->last_start_ms = (int64_t)clock_wall_ms();
         } else {
@@ -130,7 +130,7 @@ static bool check_grant(struct run *run)
     struct run_report *report = &run->report;
     if (!run_options_stop_times(&run->options, run->grant.ttl_ms, &run->grant.stop_times)) {
         *report = (struct run_report){.outcome = "invalid", .exit_code = EXIT_USAGE, .command_exit_code = -1};
-        run_abandon(run, NULL);
+        run_abandon(run, nullptr);
         return false;
     }
     if (!run->has_attempted && run_find_shifted_run(run, other)) {
@@ -167,7 +167,7 @@ static struct firing_response confirm(struct loop *loop)
         return respond(FIRING_FINISHED);
     }
     if (owes_turn(run)) {
-        run_abandon(run, NULL);
+        run_abandon(run, nullptr);
         ask_drop_key(&loop->ask);
         return (struct firing_response){.event = FIRING_FAILED_EARLIER, .attempts_left = run->grant.attempts_left + 1};
     }
@@ -177,15 +177,15 @@ static struct firing_response confirm(struct loop *loop)
         return respond(FIRING_CONFIRMED);
     }
     if (confirmation == CONFIRMATION_FAILED && run_may_give_back(run)) {
-        run_abandon(run, NULL);
+        run_abandon(run, nullptr);
         ask_drop_key(&loop->ask);
     } else if (confirmation == CONFIRMATION_FAILED) {
         baton_forget(run->grant.lock);
     }
-    run->grant.lock = NULL;
+    run->grant.lock = nullptr;
     struct firing_response response =
         control_is_stopping(&run->control) ? respond(FIRING_ABORTED) : respond_refused(loop);
-    if (response.result != NULL && strcmp(response.result->code, "lock_lost") == 0) {
+    if (response.result != nullptr && strcmp(response.result->code, "lock_lost") == 0) {
         response.event = confirmation == CONFIRMATION_LAPSED ? FIRING_GRANT_LAPSED : FIRING_GRANT_LOST;
     }
     return response;
@@ -229,7 +229,7 @@ static bool is_failed_wait(const struct run *run, const struct baton_result *res
 {
     const struct run_options *options = &run->options;
     bool has_firing =
-        run_options_have_timetable(options) || options->occurrence != NULL || options->kubernetes_job != NULL;
+        run_options_have_timetable(options) || options->occurrence != nullptr || options->kubernetes_job != nullptr;
     return options->spec.wait_ms > 0 && !has_firing && refusal_kind_of(result) == REFUSAL_SKIP &&
            !firing_skips_overlap(&run->firing, result);
 }
@@ -271,10 +271,10 @@ static void conclude_refused(struct loop *loop)
 static void conclude(struct loop *loop)
 {
     struct run *run = loop->run;
-    if (run->grant.lock != NULL) {
-        run_abandon(run, NULL);
+    if (run->grant.lock != nullptr) {
+        run_abandon(run, nullptr);
     }
-    if (run->report.outcome != NULL || run->hands_back) {
+    if (run->report.outcome != nullptr || run->hands_back) {
         return;
     }
     if (!run->firing.is_settled && control_is_stopping(&run->control)) {
@@ -312,7 +312,7 @@ static struct firing_response take_step(struct loop *loop, uint64_t ms)
         run_progress_settled(run);
     } else if (state == FIRING_RUNNING) {
         response = attempt(loop);
-    } else if (run->handover.grant != NULL) {
+    } else if (run->handover.grant != nullptr) {
         run->hands_back = true;
         response = respond(FIRING_FINISHED);
     } else if (state == FIRING_CHECKING) {
@@ -329,7 +329,7 @@ void run_loop(struct run *run)
                         .has_waited = run->options.spec.wait_ms > 0 && !run_options_serve_firing(&run->options)};
     struct firing_response response = respond(FIRING_NOTHING);
     ask_open(&loop.ask, run);
-    if (run->handover.grant != NULL) {
+    if (run->handover.grant != nullptr) {
         response = respond_to_request(&loop, ask_adopt(&loop.ask, run));
         response.event = response.event == FIRING_GRANTED && run->handover.is_stored ? FIRING_STARTED : response.event;
     } else if (run_left_ms(run) == 0 || run->options.spec.has_expected_every) {
@@ -343,7 +343,7 @@ void run_loop(struct run *run)
         if (decision.needs_new_key) {
             ask_drop_key(&loop.ask);
         }
-        if (response.result != NULL && !decision.is_silent) {
+        if (response.result != nullptr && !decision.is_silent) {
             report_refusal(&loop, &response);
         }
         if (run->firing.state == FIRING_DONE || run->firing.state == FIRING_RETURNING) {

@@ -45,15 +45,15 @@ static bool open_zone(struct naming *naming, const struct run_options *options, 
 {
     const char *given = options->spec.timezone;
     const char *place = place_of(given, "--timezone", "BATON_TIMEZONE");
-    if (written[0] != 0 && given != NULL && place[0] == '-' && !zone_names_match(written, given)) {
+    if (written[0] != 0 && given != nullptr && place[0] == '-' && !zone_names_match(written, given)) {
         command_complain("--cron names the time zone %s, and --timezone names %.100s: remove one", written, given);
         return false;
     }
     if (written[0] != 0) {
         return load_zone(naming, written, place_of(options->spec.cron, "--cron", "BATON_CRON"));
     }
-    if (given != NULL || naming->timetable.every_s != 0) {
-        return load_zone(naming, given != NULL ? given : "UTC", place);
+    if (given != nullptr || naming->timetable.every_s != 0) {
+        return load_zone(naming, given != nullptr ? given : "UTC", place);
     }
     char name[ZONE_NAME_BYTES];
     char why[WHY_BYTES];
@@ -69,11 +69,11 @@ static bool open_timetable(struct naming *naming, const struct run_options *opti
     char zone_name[ZONE_NAME_BYTES] = "";
     char why[WHY_BYTES];
     struct timetable *timetable = &naming->timetable;
-    if (options->spec.every != NULL && !timetable_parse_every(options->spec.every, timetable, why, sizeof why)) {
+    if (options->spec.every != nullptr && !timetable_parse_every(options->spec.every, timetable, why, sizeof why)) {
         command_complain("%s: %s", place_of(options->spec.every, "--every", "BATON_EVERY"), why);
         return false;
     }
-    if (options->spec.cron != NULL && !timetable_parse(options->spec.cron, timetable, zone_name, why, sizeof why)) {
+    if (options->spec.cron != nullptr && !timetable_parse(options->spec.cron, timetable, zone_name, why, sizeof why)) {
         command_complain("%s \"%.200s\": %s", place_of(options->spec.cron, "--cron", "BATON_CRON"), options->spec.cron,
                          why);
         return false;
@@ -81,14 +81,14 @@ static bool open_timetable(struct naming *naming, const struct run_options *opti
     timetable->zone = &naming->zone;
     bool is_cron = timetable->every_s == 0;
     naming->declaration = (struct baton_timetable){
-        .cron = is_cron ? options->spec.cron : NULL,
-        .timezone = is_cron && zone_name[0] == 0 ? naming->zone.name : NULL,
+        .cron = is_cron ? options->spec.cron : nullptr,
+        .timezone = is_cron && zone_name[0] == 0 ? naming->zone.name : nullptr,
         .every_ms = (uint64_t)timetable->every_s * CLOCK_SECOND_MS,
         .window_ms = options->spec.window_ms,
         .max_attempts = options->spec.attempts,
         .retry_delay_ms = options->spec.retry_delay_ms,
     };
-    if (is_cron && options->spec.every != NULL) {
+    if (is_cron && options->spec.every != nullptr) {
         naming->declaration.cron = cron_spell(&timetable->cron, naming->rewritten_cron);
     }
     return open_zone(naming, options, zone_name);
@@ -99,13 +99,13 @@ bool naming_load_timetable(const struct baton_timetable *declaration, struct tim
     char written[ZONE_NAME_BYTES];
     char why[WHY_BYTES];
     *timetable = (struct timetable){.every_s = (int64_t)(declaration->every_ms / CLOCK_SECOND_MS)};
-    if (declaration->cron == NULL) {
+    if (declaration->cron == nullptr) {
         return timetable->every_s != 0;
     }
     if (!timetable_parse(declaration->cron, timetable, written, why, sizeof why)) {
         return false;
     }
-    const char *name = written[0] != 0 || declaration->timezone == NULL ? written : declaration->timezone;
+    const char *name = written[0] != 0 || declaration->timezone == nullptr ? written : declaration->timezone;
     timetable->zone = zone;
     return zone_make(zone, name, (int64_t)(clock_wall_ms() / CLOCK_SECOND_MS), why, sizeof why);
 }
@@ -141,7 +141,7 @@ static int64_t default_window_end_ms(const struct naming *naming, const struct f
 
 static void complain_of_no_firing(const struct spec *spec)
 {
-    if (spec->every != NULL) {
+    if (spec->every != nullptr) {
         command_complain("%s \"%.200s\": it starts more than 12 years ahead",
                          place_of(spec->every, "--every", "BATON_EVERY"), spec->every);
     } else {
@@ -188,12 +188,12 @@ bool naming_open(struct naming *naming, struct firing *firing, const struct run_
         .rules = {.has_timetable = run_options_have_timetable(options),
                   .has_window = options->spec.window_ms != 0,
                   .stands_by = options->standby,
-                  .has_own_key = options->key != NULL,
+                  .has_own_key = options->key != nullptr,
                   .is_participant = options->spec.is_rolling,
                   .has_constraints = spec_has_constraints(&options->spec),
                   .has_checks = spec_has_checks(&options->spec),
                   .has_stage = spec_has_stage(&options->spec),
-                  .reports_stage = options->spec.stage != NULL,
+                  .reports_stage = options->spec.stage != nullptr,
                   .skips_overlap = spec_skips_overlap(&options->spec),
                   .attempts = options->spec.attempts,
                   .retry_delay_ms = options->spec.retry_delay_ms,
@@ -203,7 +203,7 @@ bool naming_open(struct naming *naming, struct firing *firing, const struct run_
         .window_end_ms = INT64_MAX,
         .last_start_ms = INT64_MAX,
     };
-    if (name != NULL && strcmp(name, BATON_FIRING) != 0) {
+    if (name != nullptr && strcmp(name, BATON_FIRING) != 0) {
         (void)snprintf(firing->name, sizeof firing->name, "%s", name);
     }
     return !firing->rules.has_timetable || (open_timetable(naming, options) && place_in_time(naming, firing, options));

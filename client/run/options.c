@@ -43,7 +43,7 @@ static int signal_parse(const char *text)
     text += strncasecmp(text, "SIG", 3) == 0 ? 3 : 0;
     for (int i = 1; i < NSIG; i++) {
         const char *name = signal_names[i];
-        if (name != NULL && strcasecmp(text, name) == 0) {
+        if (name != nullptr && strcasecmp(text, name) == 0) {
             return i;
         }
     }
@@ -72,7 +72,7 @@ bool run_options_stop_times(const struct run_options *options, uint64_t ttl_ms, 
 static bool settle_stopping(struct run_options *options)
 {
     struct stop_times times;
-    options->stop_signal = options->signal_name == NULL ? SIGTERM : signal_parse(options->signal_name);
+    options->stop_signal = options->signal_name == nullptr ? SIGTERM : signal_parse(options->signal_name);
     if (options->stop_signal == 0) {
         command_complain("there is no signal \"%.100s\": use TERM, INT, …, or its number", options->signal_name);
         return false;
@@ -88,8 +88,8 @@ static const char *shell_path(void)
 {
     static const char *const names[] = {"/sh", "/bash", "/dash", "/ksh", "/zsh"};
     const char *shell = getenv(RUN_JOB_ENV_PREFIX "SHELL");
-    shell = shell != NULL ? shell : getenv("SHELL");
-    for (size_t i = 0; shell != NULL && shell[0] == '/' && i < sizeof names / sizeof names[0]; i++) {
+    shell = shell != nullptr ? shell : getenv("SHELL");
+    for (size_t i = 0; shell != nullptr && shell[0] == '/' && i < _Countof(names); i++) {
         if (strcmp(strrchr(shell, '/'), names[i]) == 0 && access(shell, X_OK) == 0) {
             return shell;
         }
@@ -109,23 +109,23 @@ static struct spec_reader reader_of(struct run_options *options)
                                 .shell = shell_path(),
                                 .prefix = prefix,
                                 .adds_prefix_once =
-                                    outer != NULL && prefix != NULL && strncmp(outer, prefix, strlen(prefix)) == 0,
+                                    outer != nullptr && prefix != nullptr && strncmp(outer, prefix, strlen(prefix)) == 0,
                                 .label = "schedule"};
 }
 
 static bool settle_command(struct run_options *options, struct spec_reader *reader, char **command)
 {
     struct spec *spec = &options->spec;
-    spec->command = spec->line != NULL ? spec_read_shell_line(reader, spec->line) : command;
-    if (spec->command == NULL) {
+    spec->command = spec->line != nullptr ? spec_read_shell_line(reader, spec->line) : command;
+    if (spec->command == nullptr) {
         command_complain("%s", reader->why);
-    } else if (spec->line != NULL && command[0] != NULL) {
+    } else if (spec->line != nullptr && command[0] != nullptr) {
         command_complain("\"%.100s\" follows the line of -c: put the whole line in quotes, as in -c 'job --all >log'",
                          command[0]);
-    } else if (spec->command[0] == NULL) {
+    } else if (spec->command[0] == nullptr) {
         command_complain("no command given: baton run %s -- COMMAND, or -c 'LINE' (see baton run --help)",
                          options->schedule);
-    } else if (spec_find_shell_operator(spec->command) != NULL) {
+    } else if (spec_find_shell_operator(spec->command) != nullptr) {
         command_complain("%.100s would get \"%s\" as an argument, since no shell reads the command: use -c 'LINE'",
                          spec->command[0], spec_find_shell_operator(spec->command));
     } else {
@@ -138,7 +138,7 @@ static bool settle_command(struct run_options *options, struct spec_reader *read
 
 bool run_options_have_timetable(const struct run_options *options)
 {
-    return options->spec.cron != NULL || options->spec.every != NULL;
+    return options->spec.cron != nullptr || options->spec.every != nullptr;
 }
 
 bool run_options_serve_firing(const struct run_options *options)
@@ -149,14 +149,14 @@ bool run_options_serve_firing(const struct run_options *options)
 /* If both the command line and the environment name the firing, in different ways, the command line wins. */
 static void prefer_command_line(struct run_options *options)
 {
-    bool has_cron = options->spec.cron != NULL && options->spec.cron != getenv("BATON_CRON");
-    bool has_every = options->spec.every != NULL && options->spec.every != getenv("BATON_EVERY");
-    bool is_word = options->occurrence != NULL && options->occurrence[0] == '@';
+    bool has_cron = options->spec.cron != nullptr && options->spec.cron != getenv("BATON_CRON");
+    bool has_every = options->spec.every != nullptr && options->spec.every != getenv("BATON_EVERY");
+    bool is_word = options->occurrence != nullptr && options->occurrence[0] == '@';
     bool has_word = is_word && options->occurrence != getenv("BATON_OCCURRENCE");
     if (has_cron || has_every || has_word) {
-        options->spec.cron = has_cron ? options->spec.cron : NULL;
-        options->spec.every = has_every ? options->spec.every : NULL;
-        options->occurrence = is_word && !has_word ? NULL : options->occurrence;
+        options->spec.cron = has_cron ? options->spec.cron : nullptr;
+        options->spec.every = has_every ? options->spec.every : nullptr;
+        options->occurrence = is_word && !has_word ? nullptr : options->occurrence;
     }
 }
 
@@ -164,16 +164,16 @@ static void prefer_command_line(struct run_options *options)
  * a crontab's variables also apply to its lines without a timetable. */
 static const char *find_orphan(const struct run_options *options)
 {
-    if (options->spec.timezone != NULL && options->spec.timezone != getenv("BATON_TIMEZONE")) {
+    if (options->spec.timezone != nullptr && options->spec.timezone != getenv("BATON_TIMEZONE")) {
         return "--timezone";
     }
-    if (options->spec.has_window && getenv("BATON_WINDOW") == NULL) {
+    if (options->spec.has_window && getenv("BATON_WINDOW") == nullptr) {
         return "--window";
     }
     if (options->spec.has_expected_every) {
         return "--expected-every";
     }
-    return options->keeps_timetable ? "--keep-timetable" : NULL;
+    return options->keeps_timetable ? "--keep-timetable" : nullptr;
 }
 
 static bool check_naming(const struct run_options *options)
@@ -181,19 +181,19 @@ static bool check_naming(const struct run_options *options)
     char instant[CLOCK_TEXT_BYTES];
     const char *occurrence = options->occurrence;
     bool has_timetable = run_options_have_timetable(options);
-    if (options->spec.cron != NULL && options->spec.every != NULL) {
+    if (options->spec.cron != nullptr && options->spec.every != nullptr) {
         command_complain("--cron and --every are both given: use one of them");
-    } else if (occurrence != NULL && occurrence_expand(occurrence, instant) == NULL) {
+    } else if (occurrence != nullptr && occurrence_expand(occurrence, instant) == nullptr) {
         command_complain("--occurrence %.100s: it is an instant, or @minute, @hour, @day or @firing (see also --cron)",
                          occurrence);
-    } else if (has_timetable && occurrence != NULL && occurrence_expand(occurrence, instant) == instant) {
+    } else if (has_timetable && occurrence != nullptr && occurrence_expand(occurrence, instant) == instant) {
         command_complain("--occurrence %s and the timetable both name the firing: remove --occurrence", occurrence);
-    } else if (!has_timetable && find_orphan(options) != NULL) {
+    } else if (!has_timetable && find_orphan(options) != nullptr) {
         command_complain("%s needs a timetable: add --cron EXPR or --every DUR", find_orphan(options));
-    } else if (!has_timetable && occurrence == NULL && (options->spec.has_attempts || options->standby)) {
+    } else if (!has_timetable && occurrence == nullptr && (options->spec.has_attempts || options->standby)) {
         command_complain("%s needs to know the firing: add --cron EXPR, --every DUR or --occurrence",
                          options->standby ? "--standby" : "--attempts");
-    } else if (!has_timetable && occurrence == NULL && spec_has_stage(&options->spec)) {
+    } else if (!has_timetable && occurrence == nullptr && spec_has_stage(&options->spec)) {
         command_complain(
             "--stage orders the hosts of a round, so it needs a timetable: add --cron EXPR or --every DUR");
     } else {
@@ -228,7 +228,7 @@ bool run_options_log_json(const struct run_options *options)
 
 static bool settle_output(struct run_options *options)
 {
-    if (options->log_format != NULL && !run_options_log_json(options) && strcmp(options->log_format, "text") != 0) {
+    if (options->log_format != nullptr && !run_options_log_json(options) && strcmp(options->log_format, "text") != 0) {
         command_complain("--log-format is text or json, not \"%.100s\"", options->log_format);
         return false;
     }
@@ -261,7 +261,7 @@ static bool settle_kept_descriptors(struct run_options *options)
 {
     const struct words *words = &options->kept_fd_words;
     if (words->count > 0 &&
-        (options->kept_fds = client_arena_alloc(&options->arena, words->count * sizeof(int))) == NULL) {
+        (options->kept_fds = client_arena_alloc(&options->arena, words->count * sizeof(int))) == nullptr) {
         command_complain("out of memory");
         return false;
     }
@@ -306,17 +306,17 @@ bool run_options_settle(struct run_options *options, const struct spec_options *
 bool run_options_name_lock(struct run_options *options, const char *holder)
 {
     struct spec *spec = &options->spec;
-    if (options->prefix == NULL && !spec_has_constraints(spec)) {
+    if (options->prefix == nullptr && !spec_has_constraints(spec)) {
         return true; /* the acquire validates the id instead, so that an error reaches the status file */
     }
     struct spec_reader reader = reader_of(options);
     spec->id = spec_read_id(&reader, options->schedule);
-    const char *schedule = spec->id != NULL ? spec_complete(&reader, spec, holder) : NULL;
-    if (schedule == NULL) {
+    const char *schedule = spec->id != nullptr ? spec_complete(&reader, spec, holder) : nullptr;
+    if (schedule == nullptr) {
         command_complain("%s", reader.why);
         return false;
     }
-    for (const char *const *parent = spec->constraints.after; parent != NULL && *parent != NULL; parent++) {
+    for (const char *const *parent = spec->constraints.after; parent != nullptr && *parent != nullptr; parent++) {
         if (strcmp(*parent, spec->id) == 0) {
             command_complain("--after %s is a cycle: a job can't wait for itself", spec->id);
             return false;

@@ -27,7 +27,7 @@ static enum baton_status run_release(struct run *run, const struct baton_ending 
     uint64_t first_ms = run->common.timeout_ms != 0 ? run->common.timeout_ms : AFTER_STOPPING_MS;
     control_cancel_report(&run->control, run->client, run->control.stop_signal != 0 ? first_ms : LAST_CHANCE_MS);
     enum baton_status status = baton_report(run->grant.lock, ending, result);
-    run->grant.lock = NULL;
+    run->grant.lock = nullptr;
     return status;
 }
 
@@ -35,7 +35,7 @@ static enum baton_status run_release(struct run *run, const struct baton_ending 
  * delayed release could then free the lock while the job runs. */
 bool run_may_give_back(const struct run *run)
 {
-    return run->options.key == NULL || run->options.standby || control_is_stopping(&run->control);
+    return run->options.key == nullptr || run->options.standby || control_is_stopping(&run->control);
 }
 
 static void abandon(struct run *run, const char *reason, const char *message)
@@ -47,7 +47,7 @@ static void abandon(struct run *run, const char *reason, const char *message)
     (void)run_release(run,
                       &(struct baton_ending){
                           .outcome = BATON_ABANDONED, .reason = reason, .message = message, .overtime_ms = unseen_ms},
-                      NULL);
+                      nullptr);
 }
 
 void run_abandon(struct run *run, const char *message)
@@ -57,7 +57,7 @@ void run_abandon(struct run *run, const char *message)
 
 void run_return_grant(struct run *run)
 {
-    abandon(run, "returned", NULL);
+    abandon(run, "returned", nullptr);
 }
 
 /* ---- the verdict ---- */
@@ -74,7 +74,7 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
     /* A command that was killed together with its guard has neither an exit code nor a signal, and counts as ended by
      * SIGKILL. */
     int own = result->exit_code >= 0 ? result->exit_code : 128 + (result->signal != 0 ? result->signal : SIGKILL);
-    own = (run->report.step != NULL || result->is_unfinished) && result->end == JOB_STOPPED ? 128 + SIGTERM : own;
+    own = (run->report.step != nullptr || result->is_unfinished) && result->end == JOB_STOPPED ? 128 + SIGTERM : own;
     bool never_ran = run->report.attempts <= 1;
     bool is_ours = baton_lock_left_ms(run->grant.lock) > 0;
     const char *unstarted = never_ran ? "abandoned" : "failed";
@@ -129,7 +129,7 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
 /* exec reports a missing interpreter as if the program itself were missing. */
 static const char *advice_for_missing(const struct run *run, const char *command)
 {
-    bool is_path = command[0] == '/' || (strchr(command, '/') != NULL && run->options.spec.directory == NULL);
+    bool is_path = command[0] == '/' || (strchr(command, '/') != nullptr && run->options.spec.directory == nullptr);
     if (is_path && access(command, F_OK) == 0) {
         return ". The file exists, so its interpreter is missing: check its first line, and save it with LF line ends";
     }
@@ -139,7 +139,7 @@ static const char *advice_for_missing(const struct run *run, const char *command
 /* Writes to the report, and prints, an explanation of any ending that the exit code alone doesn't explain. */
 static void explain(struct run *run, const struct job_result *result)
 {
-    const char *command = run->report.step != NULL ? run->report.step : run->options.spec.command[0];
+    const char *command = run->report.step != nullptr ? run->report.step : run->options.spec.command[0];
     char work[RUN_TEXT_BYTES / 2];
     if (result->is_unfinished) {
         (void)snprintf(work, sizeof work, "the background work of %.100s (%s)", command, result->work);
@@ -212,7 +212,7 @@ static void explain(struct run *run, const struct job_result *result)
 static const char *reason_of(const struct run *run, const struct verdict *verdict, const struct job_result *result)
 {
     if (verdict->told != BATON_FAILED) {
-        return verdict->told == BATON_ABANDONED ? "could_not_start" : NULL;
+        return verdict->told == BATON_ABANDONED ? "could_not_start" : nullptr;
     }
     if (strcmp(verdict->outcome, "revoked") == 0) {
         return "revoked";
@@ -278,9 +278,9 @@ static void report(struct run *run, const struct verdict *verdict, const char *r
     }
     const struct baton_ending ending = {
         .outcome = verdict->told,
-        .has_exit_code = facts->step == NULL || verdict->told == BATON_SUCCEEDED,
+        .has_exit_code = facts->step == nullptr || verdict->told == BATON_SUCCEEDED,
         .exit_code = exit_code,
-        .reason = run->grant.is_revoked ? NULL : reason, /* the service already knows of a revocation */
+        .reason = run->grant.is_revoked ? nullptr : reason, /* the service already knows of a revocation */
         .message = message,
         .overtime_ms = overtime_ms(run, verdict->told),
     };
@@ -305,8 +305,8 @@ enum firing_event run_conclude(struct run *run, const struct job_result *result)
     run->report.command_exit_code = result->error != 0 ? -1 : result->exit_code;
     run->report.command_signal = result->signal;
     run->report.ended_ms = clock_wall_ms();
-    if (run->report.step != NULL && reason != NULL) {
-        const struct screen *screen = run->check_output != NULL ? &run->check_output->screen : NULL;
+    if (run->report.step != nullptr && reason != nullptr) {
+        const struct screen *screen = run->check_output != nullptr ? &run->check_output->screen : nullptr;
         char output[EXCERPT_LOG_BYTES];
         run_progress_output(run, BATON_WARNING, run->report.step, excerpt_for_log(screen, output));
     }
@@ -318,7 +318,7 @@ enum firing_event run_conclude(struct run *run, const struct job_result *result)
         report(run, &verdict, reason, result->end == JOB_EXITED ? result->exit_code : verdict.exit_code);
     } else {
         baton_forget(run->grant.lock);
-        run->grant.lock = NULL;
+        run->grant.lock = nullptr;
     }
     if (result->survivors > 0 || result->end == JOB_UNGUARDED || run->grant.is_revoked) {
         return FIRING_FINISHED;

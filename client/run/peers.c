@@ -22,7 +22,7 @@ static bool has_attempt(const char *firing, const json_t *runs, const char *key,
 struct firing_attempts run_read_attempts(struct run *run)
 {
     const char *self = baton_holder(run->client);
-    json_t *timetable = NULL;
+    json_t *timetable = nullptr;
     json_t *runs;
     if (run_get(run, "/runs", &runs) == BATON_UNAVAILABLE) {
         /* If in doubt, other hosts go first. */
@@ -31,9 +31,9 @@ struct firing_attempts run_read_attempts(struct run *run)
     struct firing_attempts attempts = {.has_tried_here = has_attempt(run->firing.name, runs, "holder", self)};
     attempts.has_untried = run_get(run, "/timetable", &timetable) == BATON_UNAVAILABLE;
     const json_t *declarers = json_object_get(timetable, "declarers");
-    for (size_t i = 0; runs != NULL && !attempts.has_untried && i < json_array_size(declarers); i++) {
+    for (size_t i = 0; runs != nullptr && !attempts.has_untried && i < json_array_size(declarers); i++) {
         const char *host = json_string_value(json_array_get(declarers, i));
-        attempts.has_untried = host != NULL && host[0] != 0 && strcmp(host, self) != 0 &&
+        attempts.has_untried = host != nullptr && host[0] != 0 && strcmp(host, self) != 0 &&
                                !has_attempt(run->firing.name, runs, "holder", host);
     }
     attempts.has_untried = attempts.has_untried && !has_attempt(run->firing.name, runs, "outcome", "succeeded");

@@ -23,7 +23,7 @@ static enum baton_status get(struct run *run, const char *collection, const char
                              json_t **response)
 {
     char path[sizeof "/schedules/" + BATON_NAME_MAX + 32];
-    *response = NULL;
+    *response = nullptr;
     if (!name_is_schedule(schedule)) {
         return BATON_INVALID; /* the acquire will report what is wrong with the id */
     }
@@ -34,10 +34,10 @@ static enum baton_status get(struct run *run, const char *collection, const char
         call.timeout_ms = GET_WITH_GRANT_MS;
     }
     control_cancel_calls(&run->control, run->client, 0);
-    enum baton_status status = baton_call(run->client, &call, response, NULL);
+    enum baton_status status = baton_call(run->client, &call, response, nullptr);
     if (status != BATON_OK) {
         json_decref(*response);
-        *response = NULL;
+        *response = nullptr;
     }
     return status;
 }
@@ -65,7 +65,7 @@ static uint64_t policy_length_ms(struct run *run)
     uint64_t margin_ms = RUN_MARGIN_MS;
     json_t *policy;
     (void)get(run, "schedules", spec->is_rolling ? spec->id : run->options.schedule, "", &policy);
-    if (policy != NULL) {
+    if (policy != nullptr) {
         (void)result_number(policy, "estimated_duration_ms", &estimate_ms);
         (void)result_number(policy, "safety_margin_ms", &margin_ms);
     }
@@ -100,24 +100,24 @@ static bool fit_window(struct run *run)
 static const char *find_redirection(char *const *command)
 {
     static const char *const words[] = {"2>&1", ">/dev/null", "2>/dev/null"};
-    for (; *command != NULL; command++) {
-        for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+    for (; *command != nullptr; command++) {
+        for (size_t i = 0; i < _Countof(words); i++) {
             if (strcmp(*command, words[i]) == 0) {
                 return words[i];
             }
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void warn_of_mistakes(struct run *run)
 {
     const struct run_options *options = &run->options;
-    if (find_redirection(options->spec.command) != NULL) {
+    if (find_redirection(options->spec.command) != nullptr) {
         run_warn(run, "%s gets \"%s\" as an argument, since no shell reads the command: use -c 'LINE'",
                  options->spec.command[0], find_redirection(options->spec.command));
     }
-    if (run->naming.declaration.cron != NULL && run->naming.timetable.cron.may_be_quartz) {
+    if (run->naming.declaration.cron != nullptr && run->naming.timetable.cron.may_be_quartz) {
         run_warn(run, "--cron \"%.200s\": Sunday is 0 or 7 here, but 1 in Quartz. Use weekday names",
                  options->spec.cron);
     }

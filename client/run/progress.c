@@ -41,8 +41,8 @@ void run_log(void *context, const char *level, const char *text)
  * can carry one. Write errors are ignored, because control.c notices when the reader is gone. */
 static void emit_with(const struct run *run, json_t *event, int fd)
 {
-    char *line = run->options.progress_fd != OPTION_ABSENT ? json_dumps(event, JSON_COMPACT) : NULL;
-    if (line != NULL && (fd < 0 || !handover_send_event((int)run->options.progress_fd, line, fd))) {
+    char *line = run->options.progress_fd != OPTION_ABSENT ? json_dumps(event, JSON_COMPACT) : nullptr;
+    if (line != nullptr && (fd < 0 || !handover_send_event((int)run->options.progress_fd, line, fd))) {
         const struct iovec parts[] = {{line, strlen(line)}, {(char[]){'\n'}, 1}};
         /* A single call, so that the event is a single message on the agent's channel. */
         (void)!writev((int)run->options.progress_fd, parts, 2);
@@ -90,7 +90,7 @@ void run_warn(struct run *run, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    run_warn_as(run, NULL, text);
+    run_warn_as(run, nullptr, text);
 }
 
 void run_tell_terminal(const struct run *run, const char *state, const char *why)
@@ -104,7 +104,7 @@ void run_tell_terminal(const struct run *run, const char *state, const char *why
 void run_progress_refused(struct run *run, const struct baton_result *result, bool stands_by)
 {
     const char *code = result->status == BATON_UNAVAILABLE ? "unavailable" : result->code;
-    json_t *is_same = result->status == BATON_HELD ? json_boolean(result->facts & BATON_SAME_OCCURRENCE) : NULL;
+    json_t *is_same = result->status == BATON_HELD ? json_boolean(result->facts & BATON_SAME_OCCURRENCE) : nullptr;
     emit(run, json_pack("{s:s, s:s, s:o, s:b, s:o*, s:s*}", "event", "refused", "code", code, "text",
                         run_status_text(result->text), "standby", stands_by, "same_occurrence", is_same,
                         "endpoint_error", result_nonempty(result->endpoint_error)));
@@ -147,7 +147,7 @@ void run_progress_ended(struct run *run, const char *reason)
     json_t *event = json_pack("{s:s, s:I, s:I, s:s?}", "event", "ended", "attempt", (json_int_t)run->grant.attempt,
                               "attempts_left", (json_int_t)run->grant.attempts_left, "reason", reason);
     (void)json_object_update_new(event, run_status_document(run));
-    int output = run->options.is_agents && reason != NULL ? run_capture_export(run) : -1;
+    int output = run->options.is_agents && reason != nullptr ? run_capture_export(run) : -1;
     emit_with(run, event, output);
     if (output >= 0) {
         (void)close(output);
@@ -162,7 +162,7 @@ void run_progress_exited(struct run *run)
         json_pack("{s:s, s:b, s:b, s:b, s:b}", "event", "exited", "hands_back", run->hands_back, "has_yielded",
                   has_yielded, "is_unreported", run->report.is_unreported, "lacks_user", run->lacks_user);
     handover_write_decline(event, &run->decline);
-    if (run->report.outcome != NULL && !run->has_attempted) {
+    if (run->report.outcome != nullptr && !run->has_attempted) {
         (void)json_object_update_new(event, run_status_document(run));
     }
     emit(run, event);

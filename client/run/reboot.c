@@ -121,7 +121,7 @@ static enum reboot_end await_permission(struct attempt *attempt)
     enum reboot_end end;
     uint64_t sent_ms = 0;
     json_t *lock = reboot_await_permission(attempt, &sent_ms, &end);
-    if (lock != NULL) {
+    if (lock != nullptr) {
         end = order(attempt, lock, sent_ms);
         json_decref(lock);
     }
@@ -135,7 +135,7 @@ enum reboot_end reboot_if_needed(struct attempt *attempt)
     struct run *run = attempt->run;
     const struct spec *spec = &run->options.spec;
     char end[CHECK_END_BYTES];
-    if (spec->reboot_if == NULL) {
+    if (spec->reboot_if == nullptr) {
         return REBOOT_DONE;
     }
     attempt_begin_step(attempt, "reboot_if");
@@ -177,7 +177,7 @@ static json_t *find_lock(struct attempt *attempt, uint64_t *sent_ns, enum reboot
     struct run *run = attempt->run;
     char path[sizeof "/locks/" + BATON_NAME_MAX];
     struct baton_result result = {.status = BATON_UNAVAILABLE};
-    json_t *status = NULL;
+    json_t *status = nullptr;
     (void)snprintf(path, sizeof path, "/locks/%s", run->options.schedule);
     control_cancel_calls(&run->control, run->client, 0);
     while (refusal_may_pass(&result) && attempt_left_ms(attempt) > 0 && !control_poll(&run->control)) {
@@ -188,13 +188,13 @@ static json_t *find_lock(struct attempt *attempt, uint64_t *sent_ns, enum reboot
         }
         *sent_ns = call.last_sent_ns;
     }
-    const json_t *found = result.status == BATON_OK ? result_find_holder(status, run->report.token) : NULL;
-    json_t *lock = result_has_string(found, "holder", baton_holder(run->client)) ? json_deep_copy(found) : NULL;
+    const json_t *found = result.status == BATON_OK ? result_find_holder(status, run->report.token) : nullptr;
+    json_t *lock = result_has_string(found, "holder", baton_holder(run->client)) ? json_deep_copy(found) : nullptr;
     json_decref(status);
     *end = refusal_may_pass(&result) && control_is_stopping(&run->control) ? REBOOT_LEFT : REBOOT_FAILED;
-    if (lock == NULL && result.status == BATON_OK) {
+    if (lock == nullptr && result.status == BATON_OK) {
         attempt_fail(attempt, "the lock had ended when the agent was back: it was revoked, or verify_timeout was over");
-    } else if (lock == NULL && *end == REBOOT_FAILED) {
+    } else if (lock == nullptr && *end == REBOOT_FAILED) {
         attempt_fail(attempt, "the lock could not be read when the agent was back: %s", result.text);
     }
     return lock;
@@ -208,7 +208,7 @@ static uint64_t time_left_ms(const struct run *run, const json_t *lock, const js
 {
     int64_t timeout_ms = (int64_t)run->options.spec.verify_timeout_ms;
     int64_t gone_ms = integer_of(lock, "ttl_ms") - integer_of(lock, "remaining_ms");
-    if (json_object_get(notes, "ordered_at_ms") != NULL) {
+    if (json_object_get(notes, "ordered_at_ms") != nullptr) {
         int64_t back_at_ms = service_time_ms(lock) - (int64_t)(clock_boot_ms() - run->handover.agent_began_ms);
         gone_ms = MAX(gone_ms, back_at_ms - integer_of(notes, "ordered_at_ms") - CLOCK_SECOND_MS);
     }
@@ -238,7 +238,7 @@ static enum reboot_end resume(struct attempt *attempt, const struct record_conte
     enum reboot_end end;
     uint64_t sent_ns = 0;
     json_t *lock = find_lock(attempt, &sent_ns, &end);
-    if (lock == NULL) {
+    if (lock == nullptr) {
         return end;
     }
     attempt_rely_on(attempt, lock, sent_ns);
@@ -249,7 +249,7 @@ static enum reboot_end resume(struct attempt *attempt, const struct record_conte
         (void)attempt_is_interrupted(attempt);
     } else if (stored->has_rebooted) {
         end = judge_boot(attempt, lock, stored->notes);
-    } else if (has_ordered != NULL) {
+    } else if (has_ordered != nullptr) {
         end = await_shutdown(attempt, json_is_true(has_ordered));
     } else {
         end = await_permission(attempt);

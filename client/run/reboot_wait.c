@@ -136,15 +136,15 @@ json_t *reboot_await_permission(struct attempt *attempt, uint64_t *sent_ms, enum
         bool may_go_down = answer != ANSWER_NOT_YET || record_has_other_order(&attempt->record);
         if (answer == ANSWER_NEVER || !is_held || (was_signalled && !may_go_down)) {
             (void)attempt_is_interrupted(attempt);
-            return NULL;
+            return nullptr;
         }
         if (is_permitted || (was_stopping && may_go_down)) {
             *end = REBOOT_LEFT;
-            return NULL;
+            return nullptr;
         }
         if (!is_in_time) {
             give_up(attempt, poll.why);
-            return NULL;
+            return nullptr;
         }
         attempt_hear(attempt, run->control.stop_signal != 0 ? 0 : (int)MIN(attempt_left_ms(attempt), REBOOT_POLL_MS));
     }

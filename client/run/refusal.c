@@ -112,7 +112,7 @@ void run_miss_window(struct run *run)
     (void)snprintf(result.text, sizeof result.text, "the window of firing %s has closed: its last start was %s",
                    run->firing.name, last_start);
     run_refuse(run, &result);
-    if (run->handover.grant != NULL) {
+    if (run->handover.grant != nullptr) {
         return; /* the agent logs it */
     }
     if (!has_run_elsewhere(run)) {
@@ -127,18 +127,18 @@ void run_miss_window(struct run *run)
  * lock. Returns NULL if there is none, or if that run or a later one has succeeded. */
 static const json_t *find_own_failure(const struct run *run, const json_t *runs)
 {
-    const json_t *own = NULL;
+    const json_t *own = nullptr;
     for (size_t i = json_array_size(runs); i-- > 0;) {
         const json_t *entry = json_array_get(runs, i);
         bool is_own = result_has_string(entry, "holder", baton_holder(run->client));
         if (strcmp(result_string(entry, "occurrence"), run->firing.name) != 0 ||
-            (!is_own && run_occurrence(run) == NULL)) {
+            (!is_own && run_occurrence(run) == nullptr)) {
             continue;
         }
         if (result_has_string(entry, "outcome", "succeeded") || result_has_string(entry, "late_outcome", "succeeded")) {
-            own = NULL;
+            own = nullptr;
         } else if (is_own &&
-                   (!result_has_string(entry, "outcome", "abandoned") || json_object_get(entry, "exit_code") != NULL)) {
+                   (!result_has_string(entry, "outcome", "abandoned") || json_object_get(entry, "exit_code") != nullptr)) {
             own = entry;
         }
     }
@@ -151,12 +151,12 @@ void run_repeat_failure(struct run *run)
 {
     struct run_report *report = &run->report;
     json_t *response;
-    if (run->options.kubernetes_job == NULL || report->exit_code != 0 || strcmp(report->code, "occurrence_done") == 0) {
+    if (run->options.kubernetes_job == nullptr || report->exit_code != 0 || strcmp(report->code, "occurrence_done") == 0) {
         return;
     }
     enum baton_status status = run_get(run, "/runs", &response);
     const json_t *own = find_own_failure(run, json_object_get(response, "runs"));
-    if (own != NULL) {
+    if (own != nullptr) {
         json_int_t code = json_integer_value(json_object_get(own, "exit_code"));
         report->exit_code = code > 0 && code <= UINT8_MAX ? (int)code : EXIT_LOST;
         command_complain("schedule %s: this Job's earlier attempt has not succeeded, and is not repeated: %s",

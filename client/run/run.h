@@ -106,7 +106,7 @@ json_t *run_get_halt(struct run *run);
 /* Returns the firing's name, or NULL if it has none. */
 static inline const char *run_occurrence(const struct run *run)
 {
-    return run->firing.name[0] != 0 ? run->firing.name : NULL;
+    return run->firing.name[0] != 0 ? run->firing.name : nullptr;
 }
 
 /* Returns the time left in which the command may start. 0 means that nothing may start any more. */

@@ -48,7 +48,7 @@ static bool target_open(struct target *target, const struct run_options *options
     target->directory = AT_FDCWD;
     bool is_open = snprintf(target->name, sizeof target->name, "%s", options->status_file) < PATH_MAX ||
                    complain(options, strerror(ENAMETOOLONG));
-    if (is_open && user != NULL && !user->is_caller) {
+    if (is_open && user != nullptr && !user->is_caller) {
         is_open = find_for_user(target, options, user);
     }
     (void)snprintf(target->draft, sizeof target->draft, "%s.%ld.tmp", target->name, (long)getpid());
@@ -87,7 +87,7 @@ static bool clear(const struct target *target, const struct run_options *options
 bool run_status_prepare(const struct run_options *options)
 {
     char why[256]; /* ignored, because the caller reports an unknown user */
-    struct user *user = options->spec.user != NULL ? user_open(options->spec.user, why, sizeof why) : NULL;
+    struct user *user = options->spec.user != nullptr ? user_open(options->spec.user, why, sizeof why) : nullptr;
     struct target target;
     bool works = target_open(&target, options, user) && clear(&target, options);
     target_close(&target);
@@ -121,7 +121,7 @@ json_t *run_status_document(const struct run *run)
     return json_pack("{s:s, s:s?, s:o, s:s, s:s?, s:o, s:s?, s:i, s:o, s:o, s:i, s:o, s:o, s:o, s:o, s:s*, s:s*}", //
                      "outcome", report->outcome, "code", result_nonempty(report->code),                            //
                      "text", report->text[0] != 0 ? run_status_text(report->text) : json_null(), "schedule",
-                     run->options.schedule, "holder", run->client != NULL ? baton_holder(run->client) : NULL, "token",
+                     run->options.schedule, "holder", run->client != nullptr ? baton_holder(run->client) : nullptr, "token",
                      number_unless(report->token == 0, report->token), "occurrence", run_occurrence(run), "exit_code",
                      report->exit_code, "command_exit_code",
                      number_unless(report->command_exit_code < 0, (uint64_t)report->command_exit_code),
@@ -136,7 +136,7 @@ static bool replace(const struct target *target, const struct run *run)
 {
     json_t *status = run_status_document(run);
     char *text = json_dumps(status, JSON_INDENT(2) | JSON_PRESERVE_ORDER);
-    int draft = text != NULL ? create_draft(target) : -1;
+    int draft = text != nullptr ? create_draft(target) : -1;
     bool is_written = draft >= 0 && dprintf(draft, "%s", text) >= 0;
     is_written = draft >= 0 && close(draft) == 0 && is_written &&
                  renameat(target->directory, target->draft, target->directory, target->name) == 0;

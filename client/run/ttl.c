@@ -28,7 +28,7 @@ static uint64_t default_with_reboot_ms(const struct spec *spec)
  * policy has no estimate, that costs one extra request (see `ttl_adapt`). */
 static uint64_t default_ms(const struct run_options *options)
 {
-    if (options->spec.reboot_if != NULL) {
+    if (options->spec.reboot_if != nullptr) {
         return at_least_stoppable(options, default_with_reboot_ms(&options->spec));
     }
     if (options->spec.estimate_ms != 0) {
@@ -45,7 +45,7 @@ struct ttl ttl_choose(const struct run_options *options)
     if (options->spec.ttl_ms != 0) {
         return (struct ttl){.ms = options->spec.ttl_ms};
     }
-    bool may_adapt = run_options_serve_firing(options) || options->spec.is_rolling || options->kubernetes_job != NULL;
+    bool may_adapt = run_options_serve_firing(options) || options->spec.is_rolling || options->kubernetes_job != nullptr;
     return (struct ttl){.ms = default_ms(options), .may_adapt = may_adapt};
 }
 

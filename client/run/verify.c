@@ -103,13 +103,13 @@ static bool announce(struct attempt *attempt)
     const struct grant *grant = &attempt->run->grant;
     struct baton_result result;
     uint64_t ttl_ms = attempt->is_extended ? baton_lock_left_ms(grant->lock) : grant->ttl_ms;
-    return attempt_renew(attempt, json_pack("{s:s}", "phase", "verifying"), ttl_ms, NULL, &result) != BATON_UNAVAILABLE;
+    return attempt_renew(attempt, json_pack("{s:s}", "phase", "verifying"), ttl_ms, nullptr, &result) != BATON_UNAVAILABLE;
 }
 
 void attempt_announce_boot(struct attempt *attempt)
 {
     struct baton_result result;
-    (void)attempt_renew(attempt, json_pack("{s:s}", "phase", "verifying"), attempt->run->grant.ttl_ms, NULL, &result);
+    (void)attempt_renew(attempt, json_pack("{s:s}", "phase", "verifying"), attempt->run->grant.ttl_ms, nullptr, &result);
 }
 
 static void wait_until(struct attempt *attempt, uint64_t until_ms)
@@ -124,7 +124,7 @@ void attempt_verify(struct attempt *attempt)
     const struct spec *spec = &attempt->run->options.spec;
     char last[CHECK_END_BYTES] = "had no time to start";
     bool is_announced = false;
-    if (spec->verify == NULL) {
+    if (spec->verify == nullptr) {
         return;
     }
     attempt_begin_step(attempt, "verify");

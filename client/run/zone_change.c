@@ -47,9 +47,9 @@ static bool was_updated_since(const struct zone *zone, const json_t *firing)
     const char *fraction = strchr(started, '.');
     struct stat file;
     int64_t started_s;
-    return fraction != NULL && datetime_parse(started, &started_s) && zone_stat(zone->name, &file) &&
+    return fraction != nullptr && datetime_parse(started, &started_s) && zone_stat(zone->name, &file) &&
            ((int64_t)file.st_ctim.tv_sec - started_s) * CLOCK_SECOND_MS + file.st_ctim.tv_nsec / 1000000 >
-               strtol(fraction + 1, NULL, 10);
+               strtol(fraction + 1, nullptr, 10);
 }
 
 static bool is_other_declarer(const struct run *run, const json_t *timetable, const json_t *firing)

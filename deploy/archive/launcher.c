@@ -17,7 +17,7 @@
 static int prefix_find(char prefix[PATH_MAX])
 {
     const char *executed = (const char *)getauxval(AT_EXECFN); /* NOLINT(performance-no-int-to-ptr) */
-    if (realpath("/proc/self/exe", prefix) == NULL && realpath(executed, prefix) == NULL) {
+    if (realpath("/proc/self/exe", prefix) == nullptr && realpath(executed, prefix) == nullptr) {
         return -1;
     }
     *strrchr(prefix, '/') = 0;
@@ -64,7 +64,7 @@ int main(int argc, char *argv[])
     char *arguments[argc + 3];
     arguments[0] = argc > 0 ? argv[0] : program;
     arguments[1] = program;
-    arguments[2] = NULL;
+    arguments[2] = nullptr;
     memcpy(arguments + 2, argv + 1, (size_t)argc * sizeof *argv);
     (void)execv(loader, arguments);
     return fail(loader);

@@ -42,7 +42,7 @@ bool take_acquisitions(const struct given *given)
                             (unsigned long long)given->row->max);
     }
     struct api_acquisition *items = arena_alloc(given->arena, n * sizeof *items);
-    bool fits = items != NULL;
+    bool fits = items != nullptr;
     for (size_t i = 0; fits && i < n; i++) {
         fits = take_item(given, json_array_get(given->value, i), &items[i]);
     }
@@ -57,7 +57,7 @@ void api_render_acquisitions(const struct slice *results, size_t n, struct api_a
     struct json_writer json = answer_begin(answer, 200);
     json_begin(&json, "results", '[');
     for (size_t i = 0; i < n; i++) {
-        json_put_raw(&json, NULL, results[i]);
+        json_put_raw(&json, nullptr, results[i]);
     }
     json_end(&json, ']');
     answer_end(&json);

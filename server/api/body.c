@@ -19,13 +19,13 @@ const struct field_row *field_find(const struct field_list *fields, const char *
             return &fields->rows[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool refuse_unknown(const struct field_list *fields, const char *name, const struct given *given)
 {
     const char **known = calloc(fields->n + 1, sizeof *known);
-    CHECK(known != NULL);
+    CHECK(known != nullptr);
     for (size_t i = 0; i < fields->n; i++) {
         known[i] = fields->rows[i].name;
     }
@@ -37,7 +37,7 @@ static bool refuse_unknown(const struct field_list *fields, const char *name, co
 
 static bool is_given(const struct field_row *row, const json_t *value)
 {
-    return value != NULL && (row->required || !json_is_null(value));
+    return value != nullptr && (row->required || !json_is_null(value));
 }
 
 /* Gives each omitted field its default, or rejects the request if the field is required. */
@@ -67,7 +67,7 @@ bool take_object_fields(const struct field_list *fields, json_t *object, struct 
     {
         given.row = field_find(fields, name);
         given.value = value;
-        if (given.row == NULL) {
+        if (given.row == nullptr) {
             return refuse_unknown(fields, name, &given);
         }
         if (is_given(given.row, value) && !take_value(&given)) {
@@ -114,7 +114,7 @@ bool api_set_holder(struct api_request *request, struct slice holder, struct api
 static bool check_planned_expiry(const struct api_request *request, struct api_answer *answer)
 {
     const struct acquire_command *acquire = &request->command.acquire;
-    const char *obstacle = NULL;
+    const char *obstacle = nullptr;
     if (acquire->has_constraints) {
         obstacle = "constraints, which depend on the job's result";
     } else if (acquire->is_provisional) {
@@ -122,7 +122,7 @@ static bool check_planned_expiry(const struct api_request *request, struct api_a
     } else if (request->timetable.is_given && request->timetable.declaration.definition.max_attempts > 1) {
         obstacle = "several attempts, because only a reported failure is retried";
     }
-    return obstacle == NULL || refuse(answer, API_INVALID_FIELD, slice_of("release"),
+    return obstacle == nullptr || refuse(answer, API_INVALID_FIELD, slice_of("release"),
                                       "The field release can't be off with %s. Leave out one of the two.", obstacle);
 }
 
@@ -207,7 +207,7 @@ static const char *nested_field(const struct field_list *fields)
             return fields->rows[i].name;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool body_is_optional(enum api_route route)
@@ -221,14 +221,14 @@ bool body_parse(const struct api_input *input, struct arena *arena, struct api_r
 {
     const struct slice body = input->body;
     const struct body_row *row = body_row(request->route);
-    if (row != NULL) {
+    if (row != nullptr) {
         const struct slice *subject = slice_is_present(request->name)   ? &request->name
                                       : slice_is_present(request->host) ? &request->host
                                                                         : &request->schedule_id;
         request->command.kind = request->purges ? COMMAND_PURGE_SCHEDULE : row->kind;
         request_set(request, row->subject_at, subject, sizeof *subject);
     }
-    if (row == NULL || row->fields.n == 0) {
+    if (row == nullptr || row->fields.n == 0) {
         return body.len == 0 || refuse(answer, API_INVALID_FIELD, slice_of("body"),
                                        "Send this request without a body: its parameters go in the path and query.");
     }
@@ -257,7 +257,7 @@ bool body_parse(const struct api_input *input, struct arena *arena, struct api_r
     unsigned max_values = is_large ? LIMIT_BATCH_JSON_VALUES : LIMIT_JSON_VALUES;
     json_t *root = body_load(body, nested_field(&row->fields), max_values, &tree, answer);
     const struct given given = {.arena = arena, .request = request, .answer = answer};
-    bool parsed = root != NULL && take_object_fields(&row->fields, root, given);
+    bool parsed = root != nullptr && take_object_fields(&row->fields, root, given);
     arena_close(&tree);
     return parsed && complete_command(request, answer);
 }
@@ -270,7 +270,7 @@ bool take_item_fields(const struct given *given, size_t i, const struct field_li
     item.place = (struct field_place){.field = given->row->name, .item = i};
     json_t *object = json_array_get(given->value, i);
     if (!json_is_object(object)) {
-        return refuse_named_field(&item, API_INVALID_FIELD, NULL, "Each item of %s must be an object with %s.",
+        return refuse_named_field(&item, API_INVALID_FIELD, nullptr, "Each item of %s must be an object with %s.",
                                   given->row->name, field_names);
     }
     return take_object_fields(fields, object, item);

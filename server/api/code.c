@@ -53,7 +53,7 @@ static const struct api_code_row rows[] = {
     {"firing_open", 409, "The firing is still open"},
     {"none_remaining", 409, "No host remains"},
 };
-#define N_ROWS (sizeof rows / sizeof rows[0])
+#define N_ROWS _Countof(rows)
 
 const struct api_code_row *api_code_rows(size_t *n)
 {
@@ -146,7 +146,7 @@ void api_render_too_new(uint32_t needed, const char *awaited, struct api_answer 
     char detail[LIMIT_NAME_BYTES + 512];
     (void)snprintf(detail, sizeof detail, "This request requires cluster feature version %u: %s.", needed, awaited);
     if (answer->is_text) {
-        api_render_problem(API_NOT_READY, NULL, detail, answer);
+        api_render_problem(API_NOT_READY, nullptr, detail, answer);
         return;
     }
     struct json_writer json = problem_begin(answer, code_row(API_NOT_READY), detail);
@@ -183,7 +183,7 @@ void api_render_unknown(const struct api_request *request, struct slice idempote
         return;
     }
     if (answer->is_text) {
-        api_render_problem(API_OUTCOME_UNKNOWN, NULL, detail, answer);
+        api_render_problem(API_OUTCOME_UNKNOWN, nullptr, detail, answer);
         return;
     }
     struct json_writer json = problem_begin(answer, code_row(API_OUTCOME_UNKNOWN), detail);

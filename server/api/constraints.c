@@ -109,13 +109,13 @@ bool parse_parents(const struct given *given)
 static bool has_field(const json_t *object, const char *name)
 {
     const json_t *value = json_object_get(object, name);
-    return value != NULL && !json_is_null(value);
+    return value != nullptr && !json_is_null(value);
 }
 
 static bool check_without_job(const struct given *object)
 {
     static const char *const names[] = {"parallel", "pause_ms", "on_error", "max_failures", "stage", "reboots"};
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; i < _Countof(names); i++) {
         if (has_field(object->value, names[i])) {
             return refuse_named_field(
                 object, API_INVALID_FIELD, names[i],
@@ -218,7 +218,7 @@ void render_constraints(struct json_writer *json, const struct constraints *cons
     json_begin(json, "after", '[');
     struct slice parent;
     for (struct slice rest = constraints->after; lines_next(&rest, &parent);) {
-        json_put_text(json, NULL, parent);
+        json_put_text(json, nullptr, parent);
     }
     json_end(json, ']');
     json_end(json, '}');

@@ -60,7 +60,7 @@ const char *const event_type_names[API_EVENT_TYPES] = {
 
 const char *api_event_type_name(unsigned type)
 {
-    return type < API_EVENT_TYPES ? event_type_names[type] : NULL;
+    return type < API_EVENT_TYPES ? event_type_names[type] : nullptr;
 }
 
 const char *api_mismatch_name(enum mismatch_kind kind)
@@ -74,7 +74,7 @@ static struct json_writer event_begin(struct buffer *text, const char *kind, int
 {
     buffer_printf(text, "event: %s\ndata: ", kind);
     struct json_writer json = {.text = text};
-    json_begin(&json, NULL, '{');
+    json_begin(&json, nullptr, '{');
     json_put_instant(&json, "at", wall_ms);
     return json;
 }
@@ -238,7 +238,7 @@ void api_render_event_reset(uint64_t generation, uint64_t index, struct buffer *
 {
     buffer_printf(text, "event: reset\ndata: ");
     struct json_writer json = {.text = text};
-    json_begin(&json, NULL, '{');
+    json_begin(&json, nullptr, '{');
     json_put_number(&json, "generation", generation);
     json_put_number(&json, "index", index);
     event_end(&json);

@@ -236,8 +236,8 @@ static const struct field_row transfer_fields[] = {
 };
 
 /* clang-format off */
-#define FIELDS(table) {(table), sizeof(table) / sizeof(table)[0]}
-#define NO_FIELDS     {NULL, 0}
+#define FIELDS(table) {(table), _Countof(table)}
+#define NO_FIELDS     {nullptr, 0}
 /* clang-format on */
 
 static const struct body_row bodies[] = {
@@ -273,12 +273,12 @@ static const struct body_row bodies[] = {
 
 const struct body_row *body_row(enum api_route route)
 {
-    for (size_t i = 0; i < sizeof bodies / sizeof bodies[0]; i++) {
+    for (size_t i = 0; i < _Countof(bodies); i++) {
         if (bodies[i].route == route) {
             return &bodies[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct field_list *renewal_fields(void)
@@ -374,7 +374,7 @@ static bool show_field(const struct field_list *fields, size_t i, struct api_fie
 bool api_field(enum api_route route, size_t i, struct api_field *field)
 {
     const struct body_row *body = body_row(route);
-    return body != NULL && show_field(&body->fields, i, field);
+    return body != nullptr && show_field(&body->fields, i, field);
 }
 
 bool api_item_field(enum api_route route, size_t i, struct api_field *field)

@@ -34,7 +34,7 @@ void render_firing_fields(struct json_writer *json, const struct firing_view *fi
     char name[FIRING_NAME_BYTES];
     bool has_reason = record->reason != FIRING_REASON_NONE;
     bool is_open = record->state == FIRING_OPEN;
-    const char *reason = has_reason && !is_open ? firing_shown_reason(record->reason, record->ttl_refusal) : NULL;
+    const char *reason = has_reason && !is_open ? firing_shown_reason(record->reason, record->ttl_refusal) : nullptr;
     json_put_instant(json, "planned_at", record->planned_s * 1000);
     json_put_text(json, "occurrence", firing_name(record, name));
     json_put_word(json, "state", firing_state_name(record->state));
@@ -70,7 +70,7 @@ void render_firing_fields(struct json_writer *json, const struct firing_view *fi
 /* Writes null if `firing` is NULL. */
 static void put_firing(struct json_writer *json, const char *key, const struct firing_view *firing)
 {
-    if (firing == NULL) {
+    if (firing == nullptr) {
         json_put_null(json, key);
         return;
     }
@@ -83,7 +83,7 @@ static void put_firings(struct json_writer *json, const char *key, const struct 
 {
     json_begin(json, key, '[');
     for (size_t i = 0; i < n; i++) {
-        put_firing(json, NULL, &firings[i]);
+        put_firing(json, nullptr, &firings[i]);
     }
     json_end(json, ']');
 }
@@ -122,7 +122,7 @@ static void put_declarers(struct json_writer *json, const char *key, const struc
     json_begin(json, key, '[');
     for (size_t i = 0; i < view->n_declarers; i++) {
         if (!only_conflicts || view->declarers[i].is_conflict) {
-            json_put_text(json, NULL, view->declarers[i].name);
+            json_put_text(json, nullptr, view->declarers[i].name);
         }
     }
     json_end(json, ']');
@@ -169,8 +169,8 @@ void render_timetable_fields(struct json_writer *json, const struct timetable_vi
     put_declarers(json, "declarers", view, false);
     put_declarers(json, "conflicts", view, true);
     put_last_unplanned(json, view);
-    put_firing(json, "last_firing", view->has_last_firing ? &view->last_firing : NULL);
-    put_firing(json, "last_problem", view->has_last_problem ? &view->last_problem : NULL);
+    put_firing(json, "last_firing", view->has_last_firing ? &view->last_firing : nullptr);
+    put_firing(json, "last_problem", view->has_last_problem ? &view->last_problem : nullptr);
     put_firings(json, "triggers", view->triggers, view->n_triggers);
     put_info(json, &view->info);
     render_constraints(json, &view->constraints);
@@ -199,7 +199,7 @@ void api_render_timetables(const struct timetable_view *timetables, size_t n, bo
     struct json_writer json = answer_begin(answer, 200);
     json_begin(&json, "timetables", '[');
     for (size_t i = 0; i < n; i++) {
-        render_timetable(&json, NULL, &timetables[i], answer);
+        render_timetable(&json, nullptr, &timetables[i], answer);
     }
     json_end(&json, ']');
     json_put_text_or_null(&json, "next", more && n > 0 ? timetables[n - 1].plan.schedule_id : (struct slice){0});
@@ -226,7 +226,7 @@ const char *declaration_detail(enum declaration_status status)
     case DECLARATION_DECLARED:
         break;
     }
-    return NULL;
+    return nullptr;
 }
 
 void declaration_write_detail(const struct outcome *outcome, struct buffer *detail)
@@ -259,7 +259,7 @@ static void put_declaration(struct json_writer *json, const struct api_request *
     buffer_close(&detail);
     json_begin(json, "conflicts", '[');
     for (size_t i = 0; i < notes->n_conflicts; i++) {
-        json_put_text(json, NULL, notes->conflicts[i]);
+        json_put_text(json, nullptr, notes->conflicts[i]);
     }
     json_end(json, ']');
     json_end(json, '}');

@@ -134,8 +134,8 @@ bool fleetlock_parse(const struct api_input *input, struct arena *arena, struct 
     }
     struct arena tree;
     arena_init(&tree, 0);
-    json_t *root = body_load(input->body, NULL, LIMIT_JSON_VALUES, &tree, answer);
-    bool is_taken = root != NULL && take_params(json_object_get(root, "client_params"), arena, request, answer);
+    json_t *root = body_load(input->body, nullptr, LIMIT_JSON_VALUES, &tree, answer);
+    bool is_taken = root != nullptr && take_params(json_object_get(root, "client_params"), arena, request, answer);
     arena_close(&tree);
     return is_taken;
 }

@@ -42,7 +42,7 @@ struct form_route {
 /* Validates and stores the JSON `value`, and then frees it. */
 static bool take_json(struct given given, json_t *value)
 {
-    CHECK(value != NULL);
+    CHECK(value != nullptr);
     given.value = value;
     bool is_taken = take_value(&given);
     json_decref(value);
@@ -133,10 +133,10 @@ static const struct form_field renew_fields[] = {
     {"ttl", take_duration, "1h", .json_name = "ttl_ms"},
 };
 
-enum { FIELDS_MAX = sizeof acquire_fields / sizeof acquire_fields[0] };
+enum { FIELDS_MAX = _Countof(acquire_fields) };
 
 static const struct form_route acquire_form = {acquire_fields, FIELDS_MAX, "ttl=1h&holder=db-1"};
-static const struct form_route renew_form = {renew_fields, sizeof renew_fields / sizeof renew_fields[0],
+static const struct form_route renew_form = {renew_fields, _Countof(renew_fields),
                                              "token=7&ttl=1h"};
 
 /* The state of parsing one form. */
@@ -171,7 +171,7 @@ static struct field_row row_of(const struct form *form, const struct form_field 
     const struct field_list *fields =
         field->is_in_timetable ? inline_timetable_fields() : &body_row(form->request->route)->fields;
     const struct field_row *json_row = field_find(fields, field->json_name);
-    CHECK(json_row != NULL);
+    CHECK(json_row != nullptr);
     struct field_row row = *json_row;
     row.name = field->name;
     return row;
@@ -194,13 +194,13 @@ static bool refuse_unknown(const struct form *form, struct slice name)
 static bool take_pair(struct form *form, struct urlencoded_pair pair)
 {
     const char *name = urlencoded_decode(pair.name, form->arena);
-    size_t i = name != NULL ? find_field(form->route, slice_of(name)) : form->route->n_fields;
+    size_t i = name != nullptr ? find_field(form->route, slice_of(name)) : form->route->n_fields;
     if (i == form->route->n_fields) {
-        return refuse_unknown(form, name != NULL ? slice_of(name) : pair.name);
+        return refuse_unknown(form, name != nullptr ? slice_of(name) : pair.name);
     }
     const struct form_field *field = &form->route->fields[i];
     const struct field_row row = row_of(form, field);
-    bool has_plus = pair.value.len > 0 && memchr(pair.value.base, '+', pair.value.len) != NULL;
+    bool has_plus = pair.value.len > 0 && memchr(pair.value.base, '+', pair.value.len) != nullptr;
     char advice[ADVICE_BYTES];
     (void)snprintf(advice, sizeof advice, "%sExample: %s=%s",
                    has_plus ? "In a form, + stands for a space: write a plus sign as %2B. " : "", field->name,
@@ -215,7 +215,7 @@ static bool take_pair(struct form *form, struct urlencoded_pair pair)
         return refuse_value(&given, "have a value");
     }
     const char *text = urlencoded_decode(pair.value, form->arena);
-    if (text == NULL) {
+    if (text == nullptr) {
         return refuse_value(&given, "be printable ASCII, with a percent sign written as %%25");
     }
     return field->take(given, text);

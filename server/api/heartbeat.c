@@ -25,7 +25,7 @@ static int compare_ids(const void *a, const void *b)
 static size_t write_job_lines(const json_t *array, size_t n, struct buffer *lines)
 {
     struct slice *ids = calloc(n + 1, sizeof *ids);
-    CHECK(ids != NULL);
+    CHECK(ids != nullptr);
     size_t n_valid = 0;
     while (n_valid < n && schedule_id_is_valid(ids[n_valid] = string_of(json_array_get(array, n_valid)))) {
         n_valid++;
@@ -59,7 +59,7 @@ bool take_jobs(const struct given *given)
     bool is_taken;
     if (item.place.item < n) {
         is_taken =
-            refuse_named_field(&item, API_INVALID_FIELD, NULL, "Each item of jobs must be a schedule id: " NAME_FORM);
+            refuse_named_field(&item, API_INVALID_FIELD, nullptr, "Each item of jobs must be a schedule id: " NAME_FORM);
     } else if (lines.len > LIMIT_AGENT_JOBS_BYTES) {
         is_taken = refuse_value(given, "have at most %u bytes of ids, counting one more for each: use several agents",
                                 LIMIT_AGENT_JOBS_BYTES);
@@ -119,7 +119,7 @@ bool take_revision(const struct given *given)
 struct slice api_line_id(struct slice line)
 {
     const uint8_t *space = memchr(line.base, ' ', line.len);
-    return (struct slice){.base = line.base, .len = space == NULL ? line.len : (size_t)(space - line.base)};
+    return (struct slice){.base = line.base, .len = space == nullptr ? line.len : (size_t)(space - line.base)};
 }
 
 static bool lines_have(struct slice lines, struct slice id)
@@ -185,21 +185,21 @@ static bool keep_covered_definitions(struct agent_report *report, const struct p
     const uint8_t *digits = report->definitions.base;
     uint8_t *kept = arena_alloc(arena, report->definitions.len);
     size_t len = 0;
-    for (struct slice ids = report->jobs, id; kept != NULL && lines_next(&ids, &id); digits += DEFINITION_DIGITS) {
+    for (struct slice ids = report->jobs, id; kept != nullptr && lines_next(&ids, &id); digits += DEFINITION_DIGITS) {
         if (permit_covers(permit, id)) {
             memcpy(kept + len, digits, DEFINITION_DIGITS);
             len += DEFINITION_DIGITS;
         }
     }
-    report->definitions = (struct slice){.base = len > 0 ? kept : NULL, .len = len};
-    return kept != NULL;
+    report->definitions = (struct slice){.base = len > 0 ? kept : nullptr, .len = len};
+    return kept != nullptr;
 }
 
 static bool keep_covered(struct slice *lines, const struct permit *permit, struct arena *arena, uint64_t *n_dropped)
 {
     uint8_t *kept = arena_alloc(arena, lines->len + 1);
     size_t len = 0;
-    for (struct slice line; kept != NULL && lines_next(lines, &line);) {
+    for (struct slice line; kept != nullptr && lines_next(lines, &line);) {
         if (permit_covers(permit, api_line_id(line))) {
             memcpy(kept + len, line.base, line.len + 1);
             len += line.len + 1;
@@ -208,7 +208,7 @@ static bool keep_covered(struct slice *lines, const struct permit *permit, struc
         }
     }
     *lines = (struct slice){.base = kept, .len = len};
-    return kept != NULL;
+    return kept != nullptr;
 }
 
 bool api_heartbeat_narrow(struct api_request *request, const struct permit *permit, struct arena *arena)
@@ -242,7 +242,7 @@ void api_render_heartbeat(const struct api_request *request, const struct fleet_
     for (size_t i = 0; i < triggers->n; i++) {
         const struct timetable_view *timetable = &triggers->timetables[i];
         for (size_t t = 0; t < timetable->n_triggers; t++) {
-            json_begin(&json, NULL, '{');
+            json_begin(&json, nullptr, '{');
             json_put_text(&json, "schedule_id", timetable->plan.schedule_id);
             render_firing_fields(&json, &timetable->triggers[t]);
             json_end(&json, '}');

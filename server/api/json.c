@@ -9,7 +9,7 @@
 
 bool json_text_is_valid(struct slice text)
 {
-    return text.len == 0 || (text_is_utf8(text) && memchr(text.base, 0, text.len) == NULL);
+    return text.len == 0 || (text_is_utf8(text) && memchr(text.base, 0, text.len) == nullptr);
 }
 
 /* Appends the JSON escape for `c`, which must be a double quote, a backslash or a control character below 0x20. */
@@ -77,7 +77,7 @@ static void begin_value(struct json_writer *json, const char *key)
     if (json->follows) {
         buffer_append(json->text, ",", 1);
     }
-    if (key != NULL) {
+    if (key != nullptr) {
         size_t len = strlen(key);
         uint8_t *at = buffer_extend(json->text, len + 3);
         at[0] = '"';
@@ -197,7 +197,7 @@ struct json_writer answer_begin(struct api_answer *answer, unsigned status)
     buffer_clear(&answer->body);
     buffer_reserve(&answer->body, USUAL_ANSWER_BYTES);
     struct json_writer json = {.text = &answer->body};
-    json_begin(&json, NULL, '{');
+    json_begin(&json, nullptr, '{');
     return json;
 }
 

@@ -45,7 +45,7 @@ static void read_open(struct reading *reading, uint8_t c)
         reading->is_key = reading->is_object;
         break;
     case 1:
-        reading->is_array = c == '[' && reading->array != NULL && slice_equal(reading->field, slice_of(reading->array));
+        reading->is_array = c == '[' && reading->array != nullptr && slice_equal(reading->field, slice_of(reading->array));
         reading->item = 0;
         break;
     case 2:
@@ -208,7 +208,7 @@ static json_t *tree_load(struct slice body, const char *array, struct arena *tre
         whole_numbers_to_integers(root, body, array);
     }
     json_set_alloc_funcs(malloc, free);
-    growing = NULL;
+    growing = nullptr;
     return root;
 }
 
@@ -217,21 +217,21 @@ json_t *body_load(struct slice body, const char *array, unsigned max_values, str
 {
     body = text_skip_bom(body);
     /* NUL bytes are rejected here, because jansson would silently ignore one that follows a number. */
-    if (body.len == 0 || memchr(body.base, 0, body.len) != NULL) {
+    if (body.len == 0 || memchr(body.base, 0, body.len) != nullptr) {
         (void)refuse(answer, API_MALFORMED_JSON, slice_of("body"), "Send a JSON object: the body %s.",
                      body.len == 0 ? "is empty" : "contains a NUL byte. Send it as UTF-8, not UTF-16");
-        return NULL;
+        return nullptr;
     }
     if (!check_values(body, array, max_values, answer)) {
-        return NULL;
+        return nullptr;
     }
     json_error_t error;
     json_t *root = tree_load(body, array, tree, &error);
-    if (root == NULL) {
+    if (root == nullptr) {
         (void)refuse_unparsed(body, array, &error, answer);
     } else if (!json_is_object(root)) {
         (void)refuse(answer, API_MALFORMED_JSON, slice_of("body"), "Send a JSON object, not an array.");
-        root = NULL;
+        root = nullptr;
     }
     return root;
 }

@@ -29,7 +29,7 @@ static void write_field(struct json_writer *json, const struct log_field *field)
 void api_render_log_json(const struct log_record *record, struct buffer *line)
 {
     struct json_writer json = {.text = line};
-    json_begin(&json, NULL, '{');
+    json_begin(&json, nullptr, '{');
     json_put_instant(&json, "time", record->wall_ms);
     json_put_word(&json, "level", log_level_name(record->level));
     json_put_text(&json, "msg", record->message);

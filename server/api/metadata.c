@@ -43,7 +43,7 @@ static bool fits_precision(const json_t *value, int digits)
         return holds_for_children(value, fits_precision, digits);
     }
     (void)snprintf(text, sizeof text, "%.*g", digits, json_real_value(value));
-    return strtod(text, NULL) == json_real_value(value);
+    return strtod(text, nullptr) == json_real_value(value);
 }
 
 static int append_piece(const char *piece, size_t len, void *text)

@@ -93,7 +93,7 @@ void render_locks(struct json_writer *json, const char *key, const struct grant_
 {
     json_begin(json, key, '[');
     for (size_t i = 0; i < n; i++) {
-        render_lock(json, NULL, &grants[i], form);
+        render_lock(json, nullptr, &grants[i], form);
     }
     json_end(json, ']');
 }
@@ -118,7 +118,7 @@ void render_unreported(struct json_writer *json, bool is_presumed, bool lacks_re
 void render_run_fields(struct json_writer *json, const struct run_view *run)
 {
     bool has_late = run->late_outcome != RUN_OUTCOME_NONE;
-    const char *late = has_late ? run_outcome_name((enum run_outcome)run->late_outcome) : NULL;
+    const char *late = has_late ? run_outcome_name((enum run_outcome)run->late_outcome) : nullptr;
     json_put_number(json, "token", run->token);
     json_put_text(json, "holder", run->holder);
     json_put_text_or_null(json, "occurrence", run->occurrence);
@@ -141,7 +141,7 @@ void render_run_fields(struct json_writer *json, const struct run_view *run)
 
 void render_run(struct json_writer *json, const char *key, const struct run_view *run)
 {
-    if (run == NULL) {
+    if (run == nullptr) {
         json_put_null(json, key);
         return;
     }
@@ -154,7 +154,7 @@ void render_runs(struct json_writer *json, const char *key, const struct run_vie
 {
     json_begin(json, key, '[');
     for (size_t i = 0; i < n; i++) {
-        render_run(json, NULL, &runs[i]);
+        render_run(json, nullptr, &runs[i]);
     }
     json_end(json, ']');
 }
@@ -212,7 +212,7 @@ void render_drain_fields(struct json_writer *json, const struct freeze_view *dra
 
 void render_drain(struct json_writer *json, const struct freeze_view *drain)
 {
-    if (drain == NULL) {
+    if (drain == nullptr) {
         json_put_null(json, "drain");
         return;
     }

@@ -16,7 +16,7 @@
  * result is not a valid timestamp. */
 static struct slice instant_without_spaces(struct slice text, uint8_t out[LIMIT_OCCURRENCE_BYTES])
 {
-    if (text.len == 0 || text.len > LIMIT_OCCURRENCE_BYTES || memchr(text.base, ' ', text.len) == NULL) {
+    if (text.len == 0 || text.len > LIMIT_OCCURRENCE_BYTES || memchr(text.base, ' ', text.len) == nullptr) {
         return text;
     }
     struct slice joined = {.base = out};
@@ -24,7 +24,7 @@ static struct slice instant_without_spaces(struct slice text, uint8_t out[LIMIT_
     for (size_t i = 0; i < text.len; i++) {
         uint8_t byte = text.base[i] == ' ' && !has_separator ? 'T' : text.base[i];
         has_separator = has_separator || byte == 'T' || byte == 't';
-        if (byte != ' ' || i + 1 == text.len || strchr("+-Zz", text.base[i + 1]) == NULL) {
+        if (byte != ' ' || i + 1 == text.len || strchr("+-Zz", text.base[i + 1]) == nullptr) {
             out[joined.len++] = byte;
         }
     }
@@ -38,7 +38,7 @@ static bool is_word_for_period(struct slice text)
     static const char *const words[] = {"minute", "minutely", "hour",    "hourly",   "day",    "daily", "today",
                                         "date",   "night",    "nightly", "midnight", "firing", "now",   "week",
                                         "weekly", "month",    "monthly", "year",     "yearly"};
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+    for (size_t i = 0; i < _Countof(words); i++) {
         if (text.len == strlen(words[i]) && strncasecmp((const char *)text.base, words[i], text.len) == 0) {
             return true;
         }

@@ -44,7 +44,7 @@ static struct own_fields command_own_fields(struct command *command)
     case COMMAND_PUT_DRAIN:
         return (struct own_fields){&command->put_drain.actor, &command->put_drain.reason};
     default:
-        return (struct own_fields){NULL, NULL};
+        return (struct own_fields){nullptr, nullptr};
     }
 }
 
@@ -59,12 +59,12 @@ void api_complete_origin(struct api_request *request, struct slice token_name)
     const struct own_fields own = command_own_fields(&request->command);
     origin->token_name = token_name;
     origin->actor = either(origin->actor, origin->token_name);
-    if (own.actor != NULL) {
+    if (own.actor != nullptr) {
         origin->actor = *own.actor = either(*own.actor, origin->actor);
         origin->reason = *own.reason = either(*own.reason, origin->reason);
     }
     origin->actor = either(origin->actor, slice_of("anonymous"));
-    if (own.actor != NULL && request->route != API_TRIGGER) { /* a trigger's command may lack an actor and a reason */
+    if (own.actor != nullptr && request->route != API_TRIGGER) { /* a trigger's command may lack an actor and a reason */
         *own.actor = origin->actor;
         *own.reason = either(origin->reason, slice_of("no reason given"));
     }

@@ -157,7 +157,7 @@ struct name_set {
 static uint32_t name_bit(struct name_set set, struct slice name)
 {
     for (unsigned i = 0; i < set.n; i++) {
-        if (set.names[i] != NULL && slice_equal(name, slice_of(set.names[i]))) {
+        if (set.names[i] != nullptr && slice_equal(name, slice_of(set.names[i]))) {
             return UINT32_C(1) << i;
         }
     }
@@ -169,7 +169,7 @@ static bool refuse_set(const struct api_pair *pair, struct name_set set, struct 
     struct buffer names;
     buffer_init(&names);
     for (unsigned i = 0; i < set.n; i++) {
-        if (set.names[i] != NULL) {
+        if (set.names[i] != nullptr) {
             buffer_printf(&names, "%s%s", names.len == 0 ? "" : ", ", set.names[i]);
         }
     }
@@ -348,12 +348,12 @@ static bool parse_after(const struct api_pair *pair, struct api_request *request
 {
     struct list_query *list = &request->list;
     list->after_id = pair->value;
-    const uint8_t *mark = NULL;
+    const uint8_t *mark = nullptr;
     if ((request->route == API_LOCK_LIST || request->route == API_FREEZE_LIST) && pair->value.len > 0) {
         mark = memchr(pair->value.base, '!', pair->value.len);
     }
     bool valid = request->route != API_ACTION_LIST || number_parse(pair->value, LIMIT_NUMBER_MAX, &list->after_token);
-    if (mark != NULL) {
+    if (mark != nullptr) {
         list->after_id.len = (size_t)(mark - pair->value.base);
         struct slice token = {.base = mark + 1, .len = pair->value.len - list->after_id.len - 1};
         valid = number_parse(token, LIMIT_NUMBER_MAX, &list->after_token);
@@ -395,7 +395,7 @@ static const struct parameter parameters[] = {
     {"changed_since", false, parse_changed_since},
     {"starts_at", false, parse_starts_at},
 };
-#define N_PARAMETERS (sizeof parameters / sizeof parameters[0])
+#define N_PARAMETERS _Countof(parameters)
 
 /* Whether `name` is in `list`, whose names are separated by spaces. */
 static bool takes(const char *list, struct slice name)

@@ -118,7 +118,7 @@ static const struct {
 
 static const struct refusal_row *refusal_row(enum outcome_code code)
 {
-    for (size_t i = 0; i < sizeof refusals / sizeof refusals[0]; i++) {
+    for (size_t i = 0; i < _Countof(refusals); i++) {
         if (refusals[i].code == code) {
             return &refusals[i];
         }
@@ -139,7 +139,7 @@ static bool has_obstacle(const struct outcome *outcome)
 void render_blocked_by(struct json_writer *json, enum outcome_code code)
 {
     const char *name = released_blocked_by(code);
-    if (name != NULL) {
+    if (name != nullptr) {
         json_put_word(json, "blocked_by", name);
     }
 }
@@ -187,7 +187,7 @@ static bool no_ttl_will_do(const struct outcome *outcome)
 
 static bool field_is(const char *field, const char *name)
 {
-    return field != NULL && strcmp(field, name) == 0;
+    return field != nullptr && strcmp(field, name) == 0;
 }
 
 /* Returns the `detail` text for an invalid_field error that the state machine reports. The parser catches most errors
@@ -415,7 +415,7 @@ static const char *firing_detail(const struct api_request *request, const struct
     }
     return outcome->notes.is_retry_delay
                ? "The timetable's retry_delay_ms has not elapsed since the last attempt. Try again after remaining_ms."
-               : NULL;
+               : nullptr;
 }
 
 /* Like firing_detail, for the routes of hosts, notifiers and nodes. */
@@ -438,7 +438,7 @@ static const char *fleet_detail(const struct api_request *request, enum outcome_
         return "Leadership can only be transferred to another voter that is reachable and has disk space. "
                "`baton cluster` shows the nodes.";
     }
-    return NULL;
+    return nullptr;
 }
 
 static void write_obstacle(const struct api_request *request, const struct outcome *outcome, struct buffer *detail)
@@ -485,8 +485,8 @@ static void write_outdated(const struct acquire_command *acquire, const struct t
 void refusal_write_detail(const struct api_request *request, const struct outcome *outcome, struct buffer *detail)
 {
     const char *special = firing_detail(request, outcome);
-    special = special != NULL ? special : fleet_detail(request, outcome->code);
-    if (special != NULL) {
+    special = special != nullptr ? special : fleet_detail(request, outcome->code);
+    if (special != nullptr) {
         buffer_printf(detail, "%s", special);
     } else if (has_obstacle(outcome)) {
         write_obstacle(request, outcome, detail);
@@ -500,9 +500,9 @@ void refusal_write_detail(const struct api_request *request, const struct outcom
         api_render_skipped(request->schedule_id, outcome, detail);
     } else if (outcome->code == OUTCOME_NO_TIMETABLE && slice_is_present(request->timetable.problem)) {
         buffer_printf(detail, "The request's timetable is invalid: %.*s", SLICE_PRINT(request->timetable.problem));
-    } else if (outcome->code == OUTCOME_NO_TIMETABLE && declaration_detail(outcome->notes.declaration) != NULL) {
+    } else if (outcome->code == OUTCOME_NO_TIMETABLE && declaration_detail(outcome->notes.declaration) != nullptr) {
         declaration_write_detail(outcome, detail);
-    } else if (outcome->code == OUTCOME_TIMETABLE_OUTDATED && request->command.acquire.declaration != NULL) {
+    } else if (outcome->code == OUTCOME_TIMETABLE_OUTDATED && request->command.acquire.declaration != nullptr) {
         write_outdated(&request->command.acquire, outcome->timetable, detail);
     } else if (has_run_unreported(outcome)) {
         buffer_printf(detail, "This occurrence has already run, and its result was not reported. No action is needed.");
@@ -582,7 +582,7 @@ static void put_freeze(struct json_writer *json, const struct outcome *outcome)
 /* Writes the additional fields that the API specifies for the outcome's error code. */
 static void put_fields(struct json_writer *json, const struct outcome *outcome)
 {
-    const struct run_view *run = outcome->has_run ? &outcome->run : NULL;
+    const struct run_view *run = outcome->has_run ? &outcome->run : nullptr;
     switch (released_code(outcome->code)) {
     case OUTCOME_INVALID_FIELD:
         json_put_text_or_null(json, "field", slice_of(outcome->field));

@@ -19,7 +19,7 @@ static void render_results(const struct api_request *request, const struct outco
     json_begin(json, "results", '[');
     for (size_t i = 0; i < outcome->n_results; i++) {
         const struct outcome *result = &outcome->results[i];
-        json_begin(json, NULL, '{');
+        json_begin(json, nullptr, '{');
         if (result->code == OUTCOME_DONE) {
             CHECK(result->has_grant);
             render_lock_fields(json, &result->grant, LOCK_WITHOUT_METADATA);
@@ -198,7 +198,7 @@ void api_render_status(struct slice schedule_id, const struct schedule_view *vie
     render_locks(&json, "holders", view->holders, view->n_holders, LOCK_WHOLE);
     json_put_number(&json, "waiting", waiting);
     json_put_flag(&json, "frozen", view->frozen);
-    render_run(&json, "last_run", view->has_last_run ? &view->last_run : NULL);
+    render_run(&json, "last_run", view->has_last_run ? &view->last_run : nullptr);
     answer_end(&json);
 }
 
@@ -212,7 +212,7 @@ static void put_statistics(struct json_writer *json, const struct schedule_stati
                        {"duration_p95_ms", statistics->p95_ms},
                        {"duration_p99_ms", statistics->p99_ms}};
     bool has_runs = statistics->n_runs > 0;
-    for (size_t i = 0; i < sizeof percentiles / sizeof percentiles[0]; i++) {
+    for (size_t i = 0; i < _Countof(percentiles); i++) {
         if (has_runs) {
             json_put_number(json, percentiles[i].key, percentiles[i].ms);
         } else {
@@ -232,7 +232,7 @@ void api_render_schedule(const struct policy_view *policy, const struct run_view
     json_put_instant_or_null(&json, "last_success_at", policy->has_success, policy->last_success_wall_ms);
     json_put_flag(&json, "overdue", policy->overdue_ms != UINT64_MAX && answer->now_ms >= policy->overdue_ms);
     put_statistics(&json, statistics, &policy->policy);
-    if (timetable != NULL) {
+    if (timetable != nullptr) {
         render_timetable(&json, "timetable", timetable, answer);
     }
     answer_end(&json);
@@ -253,7 +253,7 @@ void api_render_freeze(const struct freeze_view *freeze, const struct planned_pa
     if (n_plans > 0) {
         json_begin(&json, "begun_plans", '[');
         for (size_t i = 0; i < n_plans; i++) {
-            json_begin(&json, NULL, '{');
+            json_begin(&json, nullptr, '{');
             render_plan_fields(&json, plans[i]);
             json_end(&json, '}');
         }
@@ -277,8 +277,8 @@ void api_render_locks(const struct grant_view *locks, size_t n, enum list_rest r
     struct json_writer json = answer_begin(answer, 200);
     render_locks(&json, "locks", locks, n, LOCK_WHOLE);
     char next[LIMIT_NAME_BYTES + sizeof "!18446744073709551615"];
-    const struct grant_view *last = n > 0 ? &locks[n - 1] : NULL;
-    if (last == NULL || rest == LIST_REST_NONE) {
+    const struct grant_view *last = n > 0 ? &locks[n - 1] : nullptr;
+    if (last == nullptr || rest == LIST_REST_NONE) {
         json_put_null(&json, "next");
     } else if (rest == LIST_REST_OTHERS) {
         json_put_text_or_null(&json, "next", last->schedule_id);
@@ -295,7 +295,7 @@ void api_render_schedules(const struct api_schedules *page, struct api_answer *a
     struct json_writer json = answer_begin(answer, 200);
     json_begin(&json, "schedules", '[');
     for (size_t i = 0, t = 0; i < page->n_policies; i++) {
-        json_begin(&json, NULL, '{');
+        json_begin(&json, nullptr, '{');
         render_schedule_fields(&json, &page->policies[i]);
         if (t < page->n_timetables &&
             slice_equal(page->timetables[t].plan.schedule_id, page->policies[i].schedule_id)) {
@@ -313,7 +313,7 @@ void api_render_groups(const struct group_view *groups, size_t n, bool more, str
     struct json_writer json = answer_begin(answer, 200);
     json_begin(&json, "groups", '[');
     for (size_t i = 0; i < n; i++) {
-        json_begin(&json, NULL, '{');
+        json_begin(&json, nullptr, '{');
         render_group_fields(&json, &groups[i]);
         json_end(&json, '}');
     }
@@ -327,7 +327,7 @@ void api_render_freezes(const struct freeze_view *freezes, size_t n, bool more, 
     struct json_writer json = answer_begin(answer, 200);
     json_begin(&json, "freezes", '[');
     for (size_t i = 0; i < n; i++) {
-        json_begin(&json, NULL, '{');
+        json_begin(&json, nullptr, '{');
         render_freeze_fields(&json, &freezes[i]);
         json_end(&json, '}');
     }
@@ -343,14 +343,14 @@ void api_render_planned_pauses(const struct freeze_view *pauses, size_t n, bool 
     json_begin(&json, "freezes", '[');
     for (size_t i = 0; i < n; i++) {
         int64_t start_ms = pauses[i].expires_wall_ms - (int64_t)pauses[i].ttl_ms;
-        json_begin(&json, NULL, '{');
+        json_begin(&json, nullptr, '{');
         render_freeze_fields(&json, &pauses[i]);
         json_put_instant(&json, "starts_at", start_ms);
         json_end(&json, '}');
         (void)snprintf(next, sizeof next, "%.*s!%lld", SLICE_PRINT(pauses[i].scope), (long long)(start_ms / 1000));
     }
     json_end(&json, ']');
-    json_put_text_or_null(&json, "next", slice_of(more ? next : NULL));
+    json_put_text_or_null(&json, "next", slice_of(more ? next : nullptr));
     answer_end(&json);
 }
 
@@ -371,7 +371,7 @@ static void put_reasons(struct json_writer *json, const char *key, const struct 
     for (size_t i = 0; i < n; i++) {
         buffer_clear(&text);
         buffer_printf(&text, "%s: %.*s", reasons[i].code, SLICE_PRINT(reasons[i].text));
-        json_put_text(json, NULL, buffer_slice(&text));
+        json_put_text(json, nullptr, buffer_slice(&text));
     }
     json_end(json, ']');
     buffer_close(&text);
@@ -380,7 +380,7 @@ static void put_reasons(struct json_writer *json, const char *key, const struct 
 static void put_details(struct json_writer *json, const struct api_reason *reasons, size_t n, bool is_note)
 {
     for (size_t i = 0; i < n; i++) {
-        json_begin(json, NULL, '{');
+        json_begin(json, nullptr, '{');
         json_put_word(json, "code", reasons[i].code);
         json_put_text(json, "text", reasons[i].text);
         json_put_text_or_null(json, "name", reasons[i].node);
@@ -401,7 +401,7 @@ void api_render_health(const struct api_health *health, struct api_answer *answe
     json_put_number(&json, "applied_index", health->applied_index);
     json_begin(&json, "members", '[');
     for (size_t i = 0; i < health->n_members; i++) {
-        json_put_word(&json, NULL, health->members[i]);
+        json_put_word(&json, nullptr, health->members[i]);
     }
     json_end(&json, ']');
     json_put_word(&json, "version", health->version);

@@ -27,7 +27,7 @@ static bool refuse_twice(const struct given *given, const struct renew_batch_com
     }
     struct given item = *given;
     item.place = (struct field_place){given->row->name, second};
-    return refuse_named_field(&item, API_INVALID_FIELD, NULL,
+    return refuse_named_field(&item, API_INVALID_FIELD, nullptr,
                               "This item repeats the schedule and token of %s[%zu]: send each grant once.",
                               given->row->name, first);
 }
@@ -40,7 +40,7 @@ bool take_renewals(const struct given *given)
                             (unsigned long long)given->row->max);
     }
     struct renew_command *renewals = arena_alloc(given->arena, n * sizeof *renewals);
-    if (renewals == NULL) {
+    if (renewals == nullptr) {
         return refuse_named_field(given, API_INVALID_FIELD, given->row->name,
                                   "The body has too much content: send a smaller request.");
     }
@@ -91,7 +91,7 @@ static bool scan_id(struct scanner *in, struct slice *id)
         return false;
     }
     const uint8_t *quote = memchr(in->at, '"', (size_t)(in->end - in->at));
-    if (quote == NULL) {
+    if (quote == nullptr) {
         return false;
     }
     *id = (struct slice){.base = in->at, .len = (size_t)(quote - in->at)};
@@ -161,7 +161,7 @@ static size_t scan_body(struct scanner *in, struct renew_command renewals[LIMIT_
 static bool copy_batch(const struct renew_batch_command *found, struct arena *arena, struct renew_batch_command *batch)
 {
     struct renew_command *renewals = arena_alloc(arena, found->n_renewals * sizeof *renewals);
-    if (renewals == NULL) {
+    if (renewals == nullptr) {
         return false;
     }
     for (size_t i = 0; i < found->n_renewals; i++) {

@@ -88,7 +88,7 @@ static const struct api_route_row rows[] = {
     {"GET", "/assets/{asset}", API_ASSET, API_KIND_FILE, ""},
     {"GET", "/openapi.yaml", API_OPENAPI, API_KIND_FILE, ""},
 };
-#define N_ROWS (sizeof rows / sizeof rows[0])
+#define N_ROWS _Countof(rows)
 
 const struct api_route_row *api_route_rows(size_t *n)
 {
@@ -116,7 +116,7 @@ static bool path_matches(struct slice path, const char *pattern, struct slice *n
         if (*pattern == '{' && path.base[i] != '/') {
             const uint8_t *begin = path.base + i;
             const uint8_t *end = memchr(begin, '/', path.len - i);
-            *name = (struct slice){.base = begin, .len = end == NULL ? path.len - i : (size_t)(end - begin)};
+            *name = (struct slice){.base = begin, .len = end == nullptr ? path.len - i : (size_t)(end - begin)};
             i += name->len;
             pattern += strcspn(pattern, "}");
         } else if (path.base[i++] != (uint8_t)*pattern) {
@@ -144,7 +144,7 @@ const char *api_route_path(struct slice path)
             return rows[i].path;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* The health routes accept what monitors send. They treat OPTIONS, the default method of haproxy's check, as GET. They
@@ -172,7 +172,7 @@ static const struct api_route_row *find_row(const struct api_input *input, struc
             return &rows[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool refuse_route(struct slice path, struct api_answer *answer)
@@ -225,19 +225,19 @@ static const struct subject subjects[] = {
 
 static const struct subject *find_subject(const char *path)
 {
-    for (size_t i = 0; i < sizeof subjects / sizeof subjects[0]; i++) {
-        if (strstr(path, subjects[i].placeholder) != NULL) {
+    for (size_t i = 0; i < _Countof(subjects); i++) {
+        if (strstr(path, subjects[i].placeholder) != nullptr) {
             return &subjects[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool parse_subject(const struct api_route_row *row, struct slice encoded, struct arena *arena,
                           struct api_request *request, struct api_answer *answer)
 {
     const struct subject *subject = find_subject(row->path);
-    if (subject == NULL) {
+    if (subject == nullptr) {
         return true;
     }
     struct slice name = {0};
@@ -256,14 +256,14 @@ struct slice *api_request_key(struct api_request *request)
     case API_TRIGGER:
         return &request->command.trigger.idempotency_key;
     default:
-        return NULL;
+        return nullptr;
     }
 }
 
 static bool parse_key(const struct api_input *input, struct api_request *request, struct api_answer *answer)
 {
     struct slice *key = api_request_key(request);
-    if (key == NULL || input->n_idempotency_keys == 0) {
+    if (key == nullptr || input->n_idempotency_keys == 0) {
         return true;
     }
     *key = input->idempotency_key;
@@ -280,7 +280,7 @@ bool api_parse(const struct api_input *input, struct arena *arena, struct api_re
     struct slice name = {0};
     const struct api_route_row *row = find_row(input, &name);
     answer->allow[0] = 0;
-    if (row == NULL) {
+    if (row == nullptr) {
         return refuse_route(input->path, answer);
     }
     request->route = row->route;

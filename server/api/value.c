@@ -20,13 +20,13 @@
 static struct slice render_place(struct field_place place, const char *name, char text[PLACE_BYTES])
 {
     int len;
-    if (place.field == NULL) {
+    if (place.field == nullptr) {
         len = snprintf(text, PLACE_BYTES, "%s", name);
     } else if (place.item == FIELD_NO_ITEM) {
         len = snprintf(text, PLACE_BYTES, "%s.%s", place.field, name);
     } else {
-        len = snprintf(text, PLACE_BYTES, "%s[%zu]%s%s", place.field, place.item, name == NULL ? "" : ".",
-                       name == NULL ? "" : name);
+        len = snprintf(text, PLACE_BYTES, "%s[%zu]%s%s", place.field, place.item, name == nullptr ? "" : ".",
+                       name == nullptr ? "" : name);
     }
     CHECK(len >= 0);
     return slice_of(text);
@@ -52,7 +52,7 @@ bool refuse_value(const struct given *given, const char *must, ...)
     (void)vsnprintf(rest, sizeof rest, must, arguments);
     va_end(arguments);
     struct slice field = render_place(given->place, given->row->name, place);
-    if (given->advice != NULL) {
+    if (given->advice != nullptr) {
         return refuse(given->answer, API_INVALID_FIELD, field, "The field %s must %s. %s", place, rest, given->advice);
     }
     return refuse(given->answer, API_INVALID_FIELD, field, "The field %s must %s.", place, rest);
@@ -139,7 +139,7 @@ static bool take_address(const struct given *given)
         host--;
     }
     bool is_host = host >= 2 && (text.base[0] == '[') == (text.base[host - 2] == ']');
-    bool is_bare = is_host && (text.base[0] == '[' || memchr(text.base, ':', host - 1) == NULL);
+    bool is_bare = is_host && (text.base[0] == '[' || memchr(text.base, ':', host - 1) == nullptr);
     if (!text_is_visible(text, given->row->max) || !is_bare ||
         !number_parse((struct slice){.base = text.base + host, .len = text.len - host}, 65535, &port)) {
         return refuse_value(given, "be a string HOST:PORT of up to %llu bytes, an IPv6 address in brackets",

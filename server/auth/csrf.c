@@ -38,15 +38,15 @@ static struct slice authority_cut(struct slice authority, struct slice *port)
     *port = (struct slice){.base = authority.base + authority.len, .len = 0};
     if (authority.len > 0 && authority.base[0] == '[') {
         const uint8_t *end = memchr(authority.base, ']', authority.len);
-        if (end == NULL) {
+        if (end == nullptr) {
             return host;
         }
         host = (struct slice){.base = authority.base + 1, .len = (size_t)(end - authority.base - 1)};
         *port = slice_skip(authority, host.len + 2);
         return host;
     }
-    const uint8_t *colon = authority.len == 0 ? NULL : memchr(authority.base, ':', authority.len);
-    if (colon != NULL) {
+    const uint8_t *colon = authority.len == 0 ? nullptr : memchr(authority.base, ':', authority.len);
+    if (colon != nullptr) {
         host.len = (size_t)(colon - authority.base);
         *port = slice_skip(authority, host.len);
     }
@@ -89,7 +89,7 @@ static bool host_is_known(struct slice host, const struct slice *hosts, size_t n
     struct slice port;
     struct slice name = authority_cut(host, &port);
     char text[LIMIT_NAME_BYTES + 1];
-    if (name.len == 0 || name.len > LIMIT_NAME_BYTES || memchr(name.base, 0, name.len) != NULL) {
+    if (name.len == 0 || name.len > LIMIT_NAME_BYTES || memchr(name.base, 0, name.len) != nullptr) {
         return false;
     }
     memcpy(text, name.base, name.len);
@@ -115,7 +115,7 @@ static bool user_agent_is_browser(struct slice agent)
 {
     static const char powershell[] = "PowerShell/";
     return slice_begins_nocase(agent, "Mozilla/") &&
-           memmem(agent.base, agent.len, powershell, strlen(powershell)) == NULL;
+           memmem(agent.base, agent.len, powershell, strlen(powershell)) == nullptr;
 }
 
 const char *csrf_refuse(const struct csrf_headers *headers, const struct slice *hosts, size_t n_hosts)
@@ -125,7 +125,7 @@ const char *csrf_refuse(const struct csrf_headers *headers, const struct slice *
     bool from_browser = has_origin || headers->has_sec_fetch ||
                         (!headers->is_write_or_health && user_agent_is_browser(headers->user_agent));
     if (!from_browser) {
-        return NULL;
+        return nullptr;
     }
     if (headers->ambiguous) {
         return "A web browser sends Host, Origin and Sec-Fetch-Site once each. Send the request from a program "
@@ -139,14 +139,14 @@ const char *csrf_refuse(const struct csrf_headers *headers, const struct slice *
         return "Origin does not match Host, so the request may come from a web page of another site. Behind a proxy, "
                "pass on the browser's Host header (nginx: proxy_set_header Host $http_host).";
     }
-    if (hosts != NULL && !host_is_known(host, hosts, n_hosts)) {
+    if (hosts != nullptr && !host_is_known(host, hosts, n_hosts)) {
         return "A web browser may reach this node only by an IP address, as localhost, or by a node's name. Start "
                "batond with --allow-host NAME to add this name.";
     }
-    if (hosts != NULL && slice_is_present(headers->page_origin) &&
+    if (hosts != nullptr && slice_is_present(headers->page_origin) &&
         !host_is_known(origin_authority(headers->page_origin), hosts, n_hosts)) {
         return "The page's host name does not match the Host header that the proxy sends, and is not an allowed name. "
                "Start batond with --allow-host and the page's host name, or with --tokens.";
     }
-    return NULL;
+    return nullptr;
 }

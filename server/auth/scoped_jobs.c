@@ -7,9 +7,9 @@
 void job_scope_init(struct job_scope *scope, const struct permit *permit, struct slice prefix)
 {
     scope->n = 0;
-    for (size_t i = 0; i < (permit == NULL ? 1 : permit->n_prefixes); i++) {
+    for (size_t i = 0; i < (permit == nullptr ? 1 : permit->n_prefixes); i++) {
         scope->n +=
-            prefixes_meet(permit == NULL ? slice_of("") : permit->prefixes[i], prefix, &scope->prefixes[scope->n]);
+            prefixes_meet(permit == nullptr ? slice_of("") : permit->prefixes[i], prefix, &scope->prefixes[scope->n]);
     }
 }
 
@@ -26,13 +26,13 @@ static const struct slice *prefix_from(const struct job_scope *scope, struct sli
             return &scope->prefixes[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool job_scope_covers(const struct job_scope *scope, struct slice id)
 {
     const struct slice *prefix = prefix_from(scope, id);
-    return prefix != NULL && slice_begins(id, *prefix);
+    return prefix != nullptr && slice_begins(id, *prefix);
 }
 
 size_t job_scope_seek(const struct job_scope *scope, const struct job_list *list, size_t position)
@@ -41,10 +41,10 @@ size_t job_scope_seek(const struct job_scope *scope, const struct job_list *list
     while (position < size && !job_scope_is_whole(scope)) {
         struct slice id = job_list_at(list, position);
         const struct slice *prefix = prefix_from(scope, id);
-        if (prefix != NULL && slice_begins(id, *prefix)) {
+        if (prefix != nullptr && slice_begins(id, *prefix)) {
             break;
         }
-        position = prefix == NULL ? size : job_list_rank(list, *prefix);
+        position = prefix == nullptr ? size : job_list_rank(list, *prefix);
     }
     return position;
 }
@@ -69,7 +69,7 @@ bool job_scope_has_agent(const struct job_scope *scope, const struct agent_view 
     struct slice rejected = agent->image->rejection_prefixes;
     for (struct slice prefix, both; !has_agent && prefixes_next(&rejected, &prefix);) {
         const struct slice *nearest = prefix_from(scope, prefix);
-        has_agent = nearest != NULL && prefixes_meet(*nearest, prefix, &both);
+        has_agent = nearest != nullptr && prefixes_meet(*nearest, prefix, &both);
     }
     return has_agent;
 }
@@ -81,7 +81,7 @@ bool prefixes_join(const struct slice *prefixes, size_t n, struct arena *arena, 
         len += prefixes[i].len + 1;
     }
     uint8_t *at = arena_alloc(arena, len);
-    if (at == NULL) {
+    if (at == nullptr) {
         return false;
     }
     *joined = (struct slice){.base = at, .len = len};
@@ -168,7 +168,7 @@ struct slice permit_view_rejection(const struct permit *permit, const struct age
         return agent->image->rejection;
     }
     struct job_scope scope;
-    job_scope_init(&scope, permit, slice_of(NULL));
+    job_scope_init(&scope, permit, slice_of(nullptr));
     return job_scope_count(&scope, agent->jobs) == job_list_size(agent->jobs) ? agent_rejection(agent->image).text
                                                                               : slice_of("The reason is in its log.");
 }

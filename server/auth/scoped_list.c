@@ -102,7 +102,7 @@ size_t scoped_list_locks(struct lock_table *table, const struct permit *permit, 
                          struct grant_view *views, enum list_rest *rest)
 {
     static const struct list_kind kind = {sizeof(struct grant_view), page_of_locks};
-    return permit == NULL ? lock_table_list_locks(table, query, views, rest)
+    return permit == nullptr ? lock_table_list_locks(table, query, views, rest)
                           : page_of(&kind, table, permit, query, views, rest);
 }
 
@@ -110,7 +110,7 @@ size_t scoped_list_policies(struct lock_table *table, const struct permit *permi
                             struct policy_view *views, bool *more)
 {
     static const struct list_kind kind = {sizeof(struct policy_view), page_of_policies};
-    if (permit == NULL) {
+    if (permit == nullptr) {
         return lock_table_list_policies(table, query, views, more);
     }
     enum list_rest rest;
@@ -123,7 +123,7 @@ size_t scoped_list_groups(struct lock_table *table, const struct permit *permit,
                           struct group_view *views, bool *more)
 {
     static const struct list_kind kind = {sizeof(struct group_view), page_of_groups};
-    if (permit == NULL) {
+    if (permit == nullptr) {
         return lock_table_list_groups(table, query, views, more);
     }
     enum list_rest rest;
@@ -138,7 +138,7 @@ size_t scoped_list_timetables(struct lock_table *table, const struct permit *per
     const struct list_kind kind = {sizeof *views, only_triggered ? page_of_triggered : page_of_timetables};
     enum list_rest rest;
     size_t n =
-        permit == NULL ? kind.page(table, query, views, &rest) : page_of(&kind, table, permit, query, views, &rest);
+        permit == nullptr ? kind.page(table, query, views, &rest) : page_of(&kind, table, permit, query, views, &rest);
     *more = rest != LIST_REST_NONE;
     return n;
 }
@@ -148,8 +148,8 @@ size_t scoped_list_timetables(struct lock_table *table, const struct permit *per
 size_t scoped_list_freezes(struct lock_table *table, const struct permit *permit, const struct list_query *query,
                            struct freeze_view *views, bool *more)
 {
-    _Static_assert(LIMIT_FREEZES <= LIMIT_LIST, "all of them are one page");
-    if (permit == NULL) {
+    static_assert(LIMIT_FREEZES <= LIMIT_LIST, "all of them are one page");
+    if (permit == nullptr) {
         return lock_table_list_freezes(table, query, views, more);
     }
     struct list_query all = *query;

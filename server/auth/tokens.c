@@ -107,8 +107,8 @@ static const char *parse_prefixes(struct token *token, struct slice text)
     size_t n = 0;
     for (bool more = true; more;) {
         const uint8_t *comma = memchr(text.base, ',', text.len);
-        struct slice prefix = {.base = text.base, .len = comma == NULL ? text.len : (size_t)(comma - text.base)};
-        more = comma != NULL;
+        struct slice prefix = {.base = text.base, .len = comma == nullptr ? text.len : (size_t)(comma - text.base)};
+        more = comma != nullptr;
         text.base += prefix.len + more;
         text.len -= prefix.len + more;
         if (prefix.len == 0 || prefix.base[prefix.len - 1] != '*') {
@@ -124,9 +124,9 @@ static const char *parse_prefixes(struct token *token, struct slice text)
         token->prefixes[n++] = prefix;
     }
     prefixes_tidy(token, n);
-    return NULL;
+    return nullptr;
 }
-_Static_assert(LIMIT_TOKEN_PREFIXES == 16, "as it is said there");
+static_assert(LIMIT_TOKEN_PREFIXES == 16, "as it is said there");
 
 static bool parse_count(struct slice text, uint64_t *count)
 {
@@ -162,12 +162,12 @@ static uint64_t *quota_named(struct token *token, struct slice name)
     } rows[] = {{"max_schedules", &token->max_schedules},     {"max_agents", &token->max_agents},
                 {"max_host_agents", &token->max_host_agents}, {"max_listed_jobs", &token->max_listed_jobs},
                 {"max_waiters", &token->max_waiters},         {"max_streams", &token->max_streams}};
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         if (slice_equal(name, slice_of(rows[i].name))) {
             return rows[i].quota;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Derives defaults for two quotas: `max_host_agents` if the token has `max_agents`, and `max_listed_jobs` if it has
@@ -202,7 +202,7 @@ static const char *parse_options(struct token *token, const struct slice fields[
     for (; *n > FIELDS_MIN && *n <= FIELDS_MAX; (*n)--) {
         struct slice field = fields[*n - 1];
         const uint8_t *equals = memchr(field.base, '=', field.len);
-        if (equals == NULL) {
+        if (equals == nullptr) {
             break;
         }
         struct slice name = {.base = field.base, .len = (size_t)(equals - field.base)};
@@ -214,7 +214,7 @@ static const char *parse_options(struct token *token, const struct slice fields[
             continue;
         }
         uint64_t *quota = quota_named(token, name);
-        if (quota == NULL || *quota != TOKEN_NO_QUOTA || !parse_count(value, quota)) {
+        if (quota == nullptr || *quota != TOKEN_NO_QUOTA || !parse_count(value, quota)) {
             return "a quota is max_schedules=N, max_agents=N, max_host_agents=N, max_listed_jobs=N, max_waiters=N or "
                    "max_streams=N, each at most once, with N from 0 to 999999999; an expiry is expires=TIME";
         }
@@ -222,15 +222,15 @@ static const char *parse_options(struct token *token, const struct slice fields[
     imply_quotas(token);
     return token->max_host_agents == 0 || token->max_listed_jobs == 0
                ? "max_host_agents and max_listed_jobs are at least 1: to allow no agents, write max_agents=0"
-               : NULL;
+               : nullptr;
 }
 
 static bool holder_is_quota(struct slice holder)
 {
     const uint8_t *equals = memchr(holder.base, '=', holder.len);
-    return equals != NULL &&
+    return equals != nullptr &&
            quota_named(&(struct token){0},
-                       (struct slice){.base = holder.base, .len = (size_t)(equals - holder.base)}) != NULL;
+                       (struct slice){.base = holder.base, .len = (size_t)(equals - holder.base)}) != nullptr;
 }
 
 /* Returns an error message if a stray field follows the SHA-256, and otherwise NULL. Without this check, the stray
@@ -239,7 +239,7 @@ static const char *check_after_digest(const struct slice fields[FIELDS_MAX], siz
 {
     uint8_t digest[TOKEN_DIGEST_BYTES];
     if (n <= FIELDS_MIN || n > FIELDS_MAX || !parse_digest(fields[n - 2], digest)) {
-        return NULL;
+        return nullptr;
     }
     if (slice_equal(fields[n - 1], slice_of("-")) || slice_equal(fields[n - 1], slice_of("*-"))) {
         return "remove the \"-\" that sha256sum prints after the SHA-256";
@@ -247,14 +247,14 @@ static const char *check_after_digest(const struct slice fields[FIELDS_MAX], siz
     return n == FIELDS_WITH_HOLDER && fields[n - 1].len != 2 * sizeof digest
                ? "only quotas may follow the SHA-256, and expires=TIME without spaces; a comment needs a line of its "
                  "own"
-               : NULL;
+               : nullptr;
 }
 
 static const char *check_holder(const struct permit *permit)
 {
     struct slice holder = permit->holder;
     if (!slice_is_present(holder)) {
-        return NULL;
+        return nullptr;
     }
     if (holder.base[holder.len - 1] == '*') {
         return "the holder ends in *: separate prefixes by commas without blanks, as in web.*,cache.*; a holder is an "
@@ -269,7 +269,7 @@ static const char *check_holder(const struct permit *permit)
     if (holder_is_quota(holder)) {
         return "quotas go at the end of the line, after the SHA-256";
     }
-    return holder_is_valid(holder) ? NULL : "the holder is 1 to 256 bytes of printable ASCII";
+    return holder_is_valid(holder) ? nullptr : "the holder is 1 to 256 bytes of printable ASCII";
 }
 
 static const char *parse_token(struct token *token, struct slice line)
@@ -280,8 +280,8 @@ static const char *parse_token(struct token *token, struct slice line)
     struct permit *permit = &token->permit;
     const char *wrong = parse_options(token, fields, &n);
     CHECK(n <= n_all);
-    wrong = wrong != NULL ? wrong : check_after_digest(fields, n);
-    if (wrong != NULL) {
+    wrong = wrong != nullptr ? wrong : check_after_digest(fields, n);
+    if (wrong != nullptr) {
         return wrong;
     }
     if (n < FIELDS_MIN || n > FIELDS_WITH_HOLDER) {
@@ -296,18 +296,18 @@ static const char *parse_token(struct token *token, struct slice line)
         return "the role is not one of read, lock, admin";
     }
     wrong = parse_prefixes(token, fields[2]);
-    if (wrong != NULL) {
+    if (wrong != nullptr) {
         return wrong;
     }
     if (permit->role == PERMIT_ADMIN && !permit_covers_all(permit)) {
         return "an admin has full access: its prefixes must be *";
     }
     wrong = check_holder(permit);
-    if (wrong != NULL) {
+    if (wrong != nullptr) {
         return wrong;
     }
     return parse_digest(fields[n - 1], token->digest)
-               ? NULL
+               ? nullptr
                : "the last field is not a SHA-256 in hexadecimal; docs/operations/security.md shows how to create one";
 }
 
@@ -316,7 +316,7 @@ static const char *parse_token(struct token *token, struct slice line)
 static struct token *token_new(struct slice line)
 {
     struct token *token = calloc(1, sizeof *token + line.len + 1);
-    CHECK(token != NULL);
+    CHECK(token != nullptr);
     token->uses = 1;
     token->is_current = true;
     memcpy(token->text, line.base, line.len);
@@ -331,28 +331,28 @@ static const char *tokens_add(struct tokens *tokens, struct slice line)
     }
     struct token *token = token_new(line);
     const char *wrong = parse_token(token, (struct slice){.base = (const uint8_t *)token->text, .len = line.len});
-    for (size_t i = 0; wrong == NULL && i < tokens->n; i++) {
+    for (size_t i = 0; wrong == nullptr && i < tokens->n; i++) {
         if (slice_equal(tokens->list[i]->permit.name, token->permit.name)) {
             wrong = "the name duplicates an earlier line";
         } else if (memcmp(tokens->list[i]->digest, token->digest, sizeof token->digest) == 0) {
             wrong = "the secret duplicates an earlier line";
         }
     }
-    if (wrong != NULL) {
+    if (wrong != nullptr) {
         free(token);
-        return memchr(line.base, 0, line.len) != NULL ? "it contains a NUL byte: save the file as UTF-8, not UTF-16"
+        return memchr(line.base, 0, line.len) != nullptr ? "it contains a NUL byte: save the file as UTF-8, not UTF-16"
                                                       : wrong;
     }
     tokens->list[tokens->n++] = token;
-    return NULL;
+    return nullptr;
 }
-_Static_assert(LIMIT_TOKENS == 1000, "as it is said there");
+static_assert(LIMIT_TOKENS == 1000, "as it is said there");
 
 static struct slice take_line(struct slice *text)
 {
     const uint8_t *end = memchr(text->base, '\n', text->len);
-    struct slice line = {.base = text->base, .len = end == NULL ? text->len : (size_t)(end - text->base)};
-    size_t taken = line.len + (end != NULL);
+    struct slice line = {.base = text->base, .len = end == nullptr ? text->len : (size_t)(end - text->base)};
+    size_t taken = line.len + (end != nullptr);
     text->base += taken;
     text->len -= taken;
     return text_trim(text_skip_bom(line)); /* any line may have a BOM, if several files were concatenated */
@@ -398,9 +398,9 @@ static void faults_add(struct faults *faults, struct slice line, const char *wro
 static struct tokens *parse_lines(struct slice text, struct faults *faults)
 {
     bool has_cr_line_endings =
-        text.len > 0 && memchr(text.base, '\n', text.len) == NULL && memchr(text.base, '\r', text.len - 1) != NULL;
+        text.len > 0 && memchr(text.base, '\n', text.len) == nullptr && memchr(text.base, '\r', text.len - 1) != nullptr;
     struct tokens *tokens = calloc(1, sizeof *tokens);
-    CHECK(tokens != NULL);
+    CHECK(tokens != nullptr);
     buffer_init(&tokens->file);
     buffer_append_slice(&tokens->file, text);
     *faults = (struct faults){0};
@@ -408,8 +408,8 @@ static struct tokens *parse_lines(struct slice text, struct faults *faults)
     while (text.len > 0) {
         struct slice line = take_line(&text);
         faults->n_lines++;
-        const char *wrong = line.len == 0 || line.base[0] == '#' ? NULL : tokens_add(tokens, line);
-        if (wrong != NULL) {
+        const char *wrong = line.len == 0 || line.base[0] == '#' ? nullptr : tokens_add(tokens, line);
+        if (wrong != nullptr) {
             faults_add(faults, line, wrong);
         }
     }
@@ -431,7 +431,7 @@ enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_
         return ERROR_NONE;
     }
     tokens_close(*tokens);
-    *tokens = NULL;
+    *tokens = nullptr;
     return error_set(error, ERROR_INVALID, "%s", faults.first.text);
 }
 
@@ -451,7 +451,7 @@ enum error tokens_read(const char *path, struct tokens **tokens, struct error_te
 {
     struct buffer text;
     buffer_init(&text);
-    *tokens = NULL;
+    *tokens = nullptr;
     enum error failed = tokens_load(path, &text, error);
     struct error_text why;
     if (failed == ERROR_NONE && tokens_parse(buffer_slice(&text), tokens, &why) != ERROR_NONE) {
@@ -465,7 +465,7 @@ enum error tokens_read(const char *path, struct tokens **tokens, struct error_te
 
 struct token *token_use(struct token *token)
 {
-    if (token != NULL) {
+    if (token != nullptr) {
         token->uses++;
     }
     return token;
@@ -473,14 +473,14 @@ struct token *token_use(struct token *token)
 
 void token_let_go(struct token *token)
 {
-    if (token != NULL && --token->uses == 0) {
+    if (token != nullptr && --token->uses == 0) {
         free(token);
     }
 }
 
 void tokens_close(struct tokens *tokens)
 {
-    if (tokens == NULL) {
+    if (tokens == nullptr) {
         return;
     }
     for (size_t i = 0; i < tokens->n; i++) {
@@ -514,7 +514,7 @@ static bool is_valid_with(struct slice line, const char *ending)
     buffer_init(&whole);
     buffer_append_slice(&whole, line);
     buffer_append_slice(&whole, slice_of(ending));
-    bool is_valid = parse_token(&(struct token){0}, buffer_slice(&whole)) == NULL;
+    bool is_valid = parse_token(&(struct token){0}, buffer_slice(&whole)) == nullptr;
     buffer_close(&whole);
     return is_valid;
 }
@@ -542,14 +542,14 @@ static bool is_unfinished(struct slice line)
     if (line.len == 0 || parse_digest(end, digest) || is_valid_with(line, "")) {
         return false;
     }
-    for (size_t i = 0; i < sizeof samples / sizeof samples[0]; i++) {
+    for (size_t i = 0; i < _Countof(samples); i++) {
         for (const char *ending = samples[i]; *ending != 0; ending++) {
             if (is_valid_with(line, ending)) {
                 return true;
             }
         }
     }
-    return memmem(end.base, end.len, "\0\0", 2) != NULL; /* the rest of the file was allocated, but never written */
+    return memmem(end.base, end.len, "\0\0", 2) != nullptr; /* the rest of the file was allocated, but never written */
 }
 
 /* Whether a write of `text` seems to have stopped within a line. Many editors and templates omit the last line ending,
@@ -566,7 +566,7 @@ static bool is_cut_off(struct slice text, struct slice older)
     }
     bool is_shortened = false;
     bool is_whole = false;
-    while (last.len > 0 && older.len > 0 && memchr(older.base, '\n', older.len) != NULL) {
+    while (last.len > 0 && older.len > 0 && memchr(older.base, '\n', older.len) != nullptr) {
         struct slice line = take_line(&older);
         is_whole = is_whole || slice_equal(line, last);
         is_shortened = is_shortened || slice_begins(line, last);
@@ -580,7 +580,7 @@ static bool lines_hold_digest(struct slice lines, const struct token *token)
     for (size_t i = 0; i < TOKEN_DIGEST_BYTES; i++) {
         (void)snprintf(hex + 2 * i, 3, "%02x", token->digest[i]);
     }
-    return memmem(lines.base, lines.len, hex, sizeof hex - 1) != NULL;
+    return memmem(lines.base, lines.len, hex, sizeof hex - 1) != nullptr;
 }
 
 /* Adds to `newer` each token of `older` whose hash is in one of the `invalid` lines, and in no valid one. */
@@ -588,9 +588,9 @@ static void keep_mistyped(struct tokens *newer, const struct tokens *older, stru
 {
     for (size_t i = 0; invalid.len > 0 && i < older->n && newer->n < TOKENS_IN_USE_MAX; i++) {
         const struct token *old = older->list[i];
-        if (tokens_find_successor(newer, old) == NULL && lines_hold_digest(invalid, old)) {
+        if (tokens_find_successor(newer, old) == nullptr && lines_hold_digest(invalid, old)) {
             struct token *copy = token_new(slice_of(old->text));
-            CHECK(parse_token(copy, slice_of(copy->text)) == NULL);
+            CHECK(parse_token(copy, slice_of(copy->text)) == nullptr);
             newer->list[newer->n++] = copy;
         }
     }
@@ -637,7 +637,7 @@ bool tokens_expire(struct tokens *tokens, int64_t wall_ms)
 struct token *tokens_find(const struct tokens *tokens, struct slice secret)
 {
     uint8_t digest[TOKEN_DIGEST_BYTES];
-    struct token *found = NULL;
+    struct token *found = nullptr;
     token_digest(secret, digest);
     for (size_t i = 0; i < tokens->n; i++) {
         found = token_digests_equal(tokens->list[i]->digest, digest) ? tokens->list[i] : found;
@@ -652,5 +652,5 @@ struct token *tokens_find_successor(const struct tokens *tokens, const struct to
             return tokens->list[i];
         }
     }
-    return NULL;
+    return nullptr;
 }

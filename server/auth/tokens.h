@@ -84,7 +84,7 @@ struct token *token_use(struct token *token);                              /* ta
 void token_let_go(struct token *token);                                    /* drops a reference; NULL is allowed */
 static inline const struct permit *token_permit(const struct token *token) /* NULL if `token` is NULL */
 {
-    return token == NULL ? NULL : &token->permit;
+    return token == nullptr ? nullptr : &token->permit;
 }
 
 /* ---- tokens_tls.c ---- */

@@ -15,6 +15,6 @@
 #define MUST_CHECK                                __attribute__((warn_unused_result))
 #define PRINTF_LIKE(format_index, first_argument) __attribute__((format(printf, format_index, first_argument)))
 
-_Noreturn void check_failed(const char *condition, const char *file, int line);
+[[noreturn]] void check_failed(const char *condition, const char *file, int line);
 
 #endif

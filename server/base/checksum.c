@@ -13,7 +13,7 @@ uint64_t checksum_64(const void *bytes, size_t len)
 uint64_t checksum_64_joined(const void *first, size_t first_len, const void *second, size_t second_len)
 {
     XXH3_state_t *state = XXH3_createState(); /* allocated by the library, because the struct is opaque */
-    CHECK(state != NULL);
+    CHECK(state != nullptr);
     (void)XXH3_64bits_reset(state);
     (void)XXH3_64bits_update(state, first, first_len);
     (void)XXH3_64bits_update(state, second, second_len);

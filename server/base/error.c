@@ -17,7 +17,7 @@ const char *error_describe(enum error error)
 
 enum error error_set(struct error_text *text, enum error error, const char *format, ...)
 {
-    if (text != NULL) {
+    if (text != nullptr) {
         va_list arguments;
         va_start(arguments, format);
         (void)vsnprintf(text->text, sizeof text->text, format, arguments);

@@ -18,7 +18,7 @@ static enum error read_open_file(int file, const char *path, size_t limit, struc
     if (!S_ISREG(about.st_mode)) {
         return error_set(error, ERROR_INVALID, "%.200s: it is not a file", path);
     }
-    if (mode != NULL) {
+    if (mode != nullptr) {
         *mode = about.st_mode;
     }
     for (ssize_t got = 1; got > 0;) {

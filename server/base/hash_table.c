@@ -19,9 +19,9 @@ static struct hashed_link **bucket_of(const struct hashed *hashed, uint64_t hash
 
 void hashed_put(struct hashed *hashed, struct hashed_link *link, uint64_t hash)
 {
-    if (hashed->buckets == NULL) {
+    if (hashed->buckets == nullptr) {
         hashed->buckets = calloc(BUCKETS, sizeof(struct hashed_link *));
-        CHECK(hashed->buckets != NULL);
+        CHECK(hashed->buckets != nullptr);
     }
     struct hashed_link **bucket = bucket_of(hashed, hash);
     link->hash = hash;
@@ -35,7 +35,7 @@ void hashed_remove(struct hashed *hashed, struct hashed_link *link)
     CHECK(hashed->n > 0);
     struct hashed_link **at = bucket_of(hashed, link->hash);
     while (*at != link) {
-        CHECK(*at != NULL);
+        CHECK(*at != nullptr);
         at = &(*at)->next;
     }
     *at = link->next;
@@ -45,7 +45,7 @@ void hashed_remove(struct hashed *hashed, struct hashed_link *link)
 
 static struct hashed_link *with_hash(struct hashed_link *link, uint64_t hash)
 {
-    while (link != NULL && link->hash != hash) {
+    while (link != nullptr && link->hash != hash) {
         link = link->next;
     }
     return link;
@@ -53,7 +53,7 @@ static struct hashed_link *with_hash(struct hashed_link *link, uint64_t hash)
 
 struct hashed_link *hashed_first(const struct hashed *hashed, uint64_t hash)
 {
-    return hashed->n == 0 ? NULL : with_hash(*bucket_of(hashed, hash), hash);
+    return hashed->n == 0 ? nullptr : with_hash(*bucket_of(hashed, hash), hash);
 }
 
 struct hashed_link *hashed_next(const struct hashed_link *link)

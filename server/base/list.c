@@ -5,12 +5,12 @@
 /* If `previous` is NULL, `link` becomes the first of the chain. */
 static void insert_after(struct chain *chain, struct chain_link *previous, struct chain_link *link)
 {
-    CHECK(link->chain == NULL);
+    CHECK(link->chain == nullptr);
     link->chain = chain;
     link->previous = previous;
-    link->next = previous == NULL ? chain->first : previous->next;
-    *(link->next == NULL ? &chain->last : &link->next->previous) = link;
-    *(previous == NULL ? &chain->first : &previous->next) = link;
+    link->next = previous == nullptr ? chain->first : previous->next;
+    *(link->next == nullptr ? &chain->last : &link->next->previous) = link;
+    *(previous == nullptr ? &chain->first : &previous->next) = link;
     chain->n++;
 }
 
@@ -23,7 +23,7 @@ void chain_insert_sorted(struct chain *chain, struct chain_link *link,
                          bool (*precedes)(struct chain_link *link, struct chain_link *other))
 {
     struct chain_link *previous = chain->last;
-    while (previous != NULL && precedes(link, previous)) {
+    while (previous != nullptr && precedes(link, previous)) {
         previous = previous->previous;
     }
     insert_after(chain, previous, link);
@@ -31,7 +31,7 @@ void chain_insert_sorted(struct chain *chain, struct chain_link *link,
 
 void chain_move_all(struct chain *from, struct chain *to)
 {
-    while (from->first != NULL) {
+    while (from->first != nullptr) {
         struct chain_link *link = from->first;
         chain_remove(link);
         chain_append(to, link);
@@ -41,11 +41,11 @@ void chain_move_all(struct chain *from, struct chain *to)
 void chain_remove(struct chain_link *link)
 {
     struct chain *chain = link->chain;
-    if (chain == NULL) {
+    if (chain == nullptr) {
         return;
     }
-    *(link->previous == NULL ? &chain->first : &link->previous->next) = link->next;
-    *(link->next == NULL ? &chain->last : &link->next->previous) = link->previous;
+    *(link->previous == nullptr ? &chain->first : &link->previous->next) = link->next;
+    *(link->next == nullptr ? &chain->last : &link->next->previous) = link->previous;
     chain->n--;
     *link = (struct chain_link){0};
 }

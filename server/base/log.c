@@ -16,7 +16,7 @@ bool log_level_parse(const char *name, enum log_level *level)
         *level = LOG_LEVEL_WARNING;
         return true;
     }
-    for (size_t i = 0; i < sizeof level_names / sizeof level_names[0]; i++) {
+    for (size_t i = 0; i < _Countof(level_names); i++) {
         if (strcmp(name, level_names[i]) == 0) {
             *level = (enum log_level)i;
             return true;

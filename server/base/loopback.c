@@ -29,7 +29,7 @@ bool host_is_loopback(const char *host)
 static const char *port_suffix(const char *address)
 {
     const char *colon = strrchr(address, ':');
-    return colon != NULL ? colon : "";
+    return colon != nullptr ? colon : "";
 }
 
 static bool address_is_loopback(const char *address)
@@ -42,7 +42,7 @@ static bool address_is_loopback(const char *address)
 
 bool loopback_explain(struct loopback_member a, struct loopback_member b, struct error_text *advice)
 {
-    if (a.raft == NULL || b.raft == NULL || address_is_loopback(a.raft) == address_is_loopback(b.raft)) {
+    if (a.raft == nullptr || b.raft == nullptr || address_is_loopback(a.raft) == address_is_loopback(b.raft)) {
         return false;
     }
     const struct loopback_member *local = address_is_loopback(a.raft) ? &a : &b;

@@ -14,7 +14,7 @@ void min_heap_close(struct min_heap *heap)
 
 struct min_heap_link *min_heap_first(const struct min_heap *heap)
 {
-    return heap->n == 0 ? NULL : heap->links[0];
+    return heap->n == 0 ? nullptr : heap->links[0];
 }
 
 static void set(struct min_heap *heap, size_t at, struct min_heap_link *link)
@@ -46,7 +46,7 @@ static void settle(struct min_heap *heap, size_t at, struct min_heap_link *link)
 static void resize(struct min_heap *heap, size_t capacity)
 {
     heap->links = realloc(heap->links, capacity * sizeof(struct min_heap_link *));
-    CHECK(heap->links != NULL);
+    CHECK(heap->links != nullptr);
     heap->capacity = capacity;
 }
 

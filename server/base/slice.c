@@ -8,8 +8,8 @@
 
 int slice_compare(struct slice a, struct slice b)
 {
-    if (a.base == NULL || b.base == NULL) {
-        return (a.base != NULL) - (b.base != NULL);
+    if (a.base == nullptr || b.base == nullptr) {
+        return (a.base != nullptr) - (b.base != nullptr);
     }
     size_t shorter = a.len < b.len ? a.len : b.len;
     int order = shorter == 0 ? 0 : memcmp(a.base, b.base, shorter);
@@ -44,7 +44,7 @@ void buffer_reserve(struct buffer *buffer, size_t more)
         capacity *= 2;
     }
     uint8_t *base = realloc(buffer->base, capacity);
-    CHECK(base != NULL);
+    CHECK(base != nullptr);
     buffer->base = base;
     buffer->capacity = capacity;
 }
@@ -71,7 +71,7 @@ void buffer_printf(struct buffer *buffer, const char *format, ...)
 struct slice buffer_slice(const struct buffer *buffer)
 {
     static const uint8_t nothing[1];
-    struct slice slice = {.base = buffer->base == NULL ? nothing : buffer->base, .len = buffer->len};
+    struct slice slice = {.base = buffer->base == nullptr ? nothing : buffer->base, .len = buffer->len};
     return slice;
 }
 
@@ -93,7 +93,7 @@ void arena_init(struct arena *arena, size_t limit)
 
 static void arena_free_after(struct arena_block *block)
 {
-    while (block != NULL) {
+    while (block != nullptr) {
         struct arena_block *next = block->next;
         free(block);
         block = next;
@@ -108,18 +108,18 @@ void arena_close(struct arena *arena)
 
 void arena_clear(struct arena *arena)
 {
-    struct arena_block *kept = NULL;
-    while (arena->blocks != NULL) {
+    struct arena_block *kept = nullptr;
+    while (arena->blocks != nullptr) {
         struct arena_block *block = arena->blocks;
         arena->blocks = block->next;
-        if (kept == NULL && block->capacity <= ARENA_BLOCK_BYTES) {
+        if (kept == nullptr && block->capacity <= ARENA_BLOCK_BYTES) {
             kept = block;
         } else {
             free(block);
         }
     }
-    if (kept != NULL) {
-        kept->next = NULL;
+    if (kept != nullptr) {
+        kept->next = nullptr;
         kept->used = 0;
     }
     arena->blocks = kept;
@@ -130,17 +130,17 @@ void *arena_alloc(struct arena *arena, size_t size)
 {
     const size_t alignment = alignof(max_align_t);
     if (arena->limit != 0 && (size > arena->limit || arena->used > arena->limit - size)) {
-        return NULL;
+        return nullptr;
     }
     CHECK(size <= SIZE_MAX / 4);
     arena->used += size;
     size_t padded = (size + alignment - 1) / alignment * alignment;
     struct arena_block *block = arena->blocks;
-    if (block == NULL || block->capacity - block->used < padded) {
-        size_t usual = block == NULL ? ARENA_FIRST_BYTES : ARENA_BLOCK_BYTES;
+    if (block == nullptr || block->capacity - block->used < padded) {
+        size_t usual = block == nullptr ? ARENA_FIRST_BYTES : ARENA_BLOCK_BYTES;
         size_t capacity = padded < usual ? usual : padded;
         block = malloc(sizeof *block + capacity);
-        CHECK(block != NULL);
+        CHECK(block != nullptr);
         block->next = arena->blocks;
         block->used = 0;
         block->capacity = capacity;
@@ -158,7 +158,7 @@ struct slice arena_copy(struct arena *arena, struct slice slice)
         return copy;
     }
     uint8_t *base = arena_alloc(arena, slice.len + 1);
-    if (base != NULL) {
+    if (base != nullptr) {
         if (slice.len > 0) {
             memcpy(base, slice.base, slice.len);
         }

@@ -23,15 +23,15 @@ struct slice {
 
 static inline struct slice slice_of(const char *text) /* NULL gives the absent slice */
 {
-    return (struct slice){.base = (const uint8_t *)text, .len = text == NULL ? 0 : strlen(text)};
+    return (struct slice){.base = (const uint8_t *)text, .len = text == nullptr ? 0 : strlen(text)};
 }
 static inline bool slice_is_present(struct slice slice)
 {
-    return slice.base != NULL;
+    return slice.base != nullptr;
 }
 static inline bool slice_equal(struct slice a, struct slice b) /* an absent slice equals only an absent one */
 {
-    if (a.base == NULL || b.base == NULL) {
+    if (a.base == nullptr || b.base == nullptr) {
         return a.base == b.base;
     }
     return a.len == b.len && memcmp(a.base, b.base, a.len) == 0;
@@ -61,7 +61,7 @@ void buffer_reserve(struct buffer *buffer, size_t more); /* makes room to append
  * valid until the buffer next grows. */
 static inline uint8_t *buffer_extend(struct buffer *buffer, size_t len)
 {
-    if (buffer->base == NULL || len > buffer->capacity - buffer->len) {
+    if (buffer->base == nullptr || len > buffer->capacity - buffer->len) {
         buffer_reserve(buffer, len == 0 ? 1 : len);
     }
     uint8_t *at = buffer->base + buffer->len;

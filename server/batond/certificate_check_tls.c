@@ -28,28 +28,28 @@ static const uint8_t *find_last(struct slice text, const char *marker)
             return text.base + end - len;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool pem_is_complete(struct slice pem)
 {
     const uint8_t *at = find_last(pem, "-----END ");
-    if (at == NULL) {
+    if (at == nullptr) {
         return false;
     }
     const uint8_t *end = pem.base + pem.len;
     at += strlen("-----END ");
     at = memmem(at, (size_t)(end - at), "-----", strlen("-----"));
     /* Comments may follow the last block, but not the start of another. */
-    return at != NULL && memmem(at, (size_t)(end - at), "\n-", 2) == NULL;
+    return at != nullptr && memmem(at, (size_t)(end - at), "\n-", 2) == nullptr;
 }
 
 static struct x509_chain chain_parse(struct slice pem)
 {
-    struct x509_chain chain = {NULL, 0};
+    struct x509_chain chain = {nullptr, 0};
     const gnutls_datum_t text = {(unsigned char *)pem.base, (unsigned)pem.len};
     if (pem.len == 0 || gnutls_x509_crt_list_import2(&chain.list, &chain.n, &text, GNUTLS_X509_FMT_PEM, 0) < 0) {
-        return (struct x509_chain){NULL, 0};
+        return (struct x509_chain){nullptr, 0};
     }
     return chain;
 }
@@ -69,7 +69,7 @@ static enum error check_period(const char *path, const struct x509_chain *chain,
     if (chain->n == 0) {
         return error_set(error, ERROR_INVALID, "%.200s can't be used for TLS: it holds no PEM certificate", path);
     }
-    time_t now = time(NULL);
+    time_t now = time(nullptr);
     time_t from = gnutls_x509_crt_get_activation_time(chain->list[0]);
     time_t until = gnutls_x509_crt_get_expiration_time(chain->list[0]);
     if (from <= now && now <= until) {
@@ -77,7 +77,7 @@ static enum error check_period(const char *path, const struct x509_chain *chain,
     }
     struct tm parts;
     char date[32] = "";
-    if (gmtime_r(now < from ? &from : &until, &parts) != NULL) {
+    if (gmtime_r(now < from ? &from : &until, &parts) != nullptr) {
         (void)strftime(date, sizeof date, "%Y-%m-%dT%H:%M:%SZ", &parts);
     }
     if (now < from) {
@@ -135,7 +135,7 @@ static bool name_at(gnutls_x509_crt_t certificate, unsigned i, char name[NAME_BY
 {
     char raw[NAME_BYTES] = "";
     size_t len = sizeof raw - 1;
-    int kind = gnutls_x509_crt_get_subject_alt_name(certificate, i, raw, &len, NULL);
+    int kind = gnutls_x509_crt_get_subject_alt_name(certificate, i, raw, &len, nullptr);
     name[0] = 0;
     if (kind == GNUTLS_SAN_DNSNAME) {
         memcpy(name, raw, sizeof raw);
@@ -208,7 +208,7 @@ static enum error check_names(const struct certificate_change *change, gnutls_x5
 {
     char listed[2][96];
     const char *names = names_print(next, listed[0], sizeof listed[0]);
-    if (change->peer_host != NULL && peers_accept(current, change) && !peers_accept(next, change)) {
+    if (change->peer_host != nullptr && peers_accept(current, change) && !peers_accept(next, change)) {
         return error_set(
             error, ERROR_INVALID,
             "wrong name: %.120s is for %s, but the other nodes expect %.64s or %.100s, without a wildcard: "

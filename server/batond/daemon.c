@@ -43,7 +43,7 @@ enum {
 
 /* ---- fatal errors ---- */
 
-static _Noreturn void node_leave(struct node *node, int exit_code)
+[[noreturn]] static void node_leave(struct node *node, int exit_code)
 {
     log_writer_close(&node->log_writer, LOG_WRITER_LEAVE_MS);
     _exit(exit_code);
@@ -64,7 +64,7 @@ void node_storage_failed(void *arg, const char *path, uint64_t offset, const cha
 void node_storage_noted(void *arg, const char *sentence)
 {
     const struct node *node = arg;
-    log_write(&node->log, LOG_LEVEL_WARNING, slice_of(sentence), NULL, 0);
+    log_write(&node->log, LOG_LEVEL_WARNING, slice_of(sentence), nullptr, 0);
 }
 
 /* Re-executes batond in this process, so that it joins the cluster as --rejoin asks. The intent to join is stored on
@@ -75,7 +75,7 @@ static void node_rejoin(struct node *node)
     struct error_text error;
     const struct replica_member *self = spec_find(&node->spec, node->options->node);
     if (replica_join_begin(node->storage, &node->loop, self, &error) != ERROR_NONE) {
-        log_write(&node->log, LOG_LEVEL_ERROR, slice_of(error.text), NULL, 0);
+        log_write(&node->log, LOG_LEVEL_ERROR, slice_of(error.text), nullptr, 0);
         return;
     }
     log_info(&node->log, "restarting to join the cluster", LOG_TEXT("node", self->name));
@@ -91,9 +91,9 @@ void node_replica_failed(void *arg, enum replica_exit code, const char *sentence
     const struct storage_identity *identity = storage_identity(node->storage);
     /* The node has lost its data if its data directory never belonged to a cluster, but the other members know the node
      * with a different data directory. */
-    bool is_lost = code == REPLICA_EXIT_DATA && identity != NULL && !identity->initialised && !identity->removed;
-    log_write(&node->log, LOG_LEVEL_ERROR, slice_of(sentence), NULL, 0);
-    if (is_lost && node->options->rejoin != NULL) {
+    bool is_lost = code == REPLICA_EXIT_DATA && identity != nullptr && !identity->initialised && !identity->removed;
+    log_write(&node->log, LOG_LEVEL_ERROR, slice_of(sentence), nullptr, 0);
+    if (is_lost && node->options->rejoin != nullptr) {
         node_rejoin(node);
     }
     node_leave(node, code == REPLICA_EXIT_DATA ? EXIT_DATA : EXIT_RUNTIME);
@@ -120,7 +120,7 @@ static void log_writer_timer_fired(void *arg)
 static void turn_ended(void *arg, const struct loop_uv_turn *turn)
 {
     struct node *node = arg;
-    if (node->service != NULL) {
+    if (node->service != nullptr) {
         service_note_turn(node->service, turn->wall_ns);
     }
     if (turn->wall_ns < SLOW_TURN_MS * UINT64_C(1000000)) {
@@ -142,18 +142,18 @@ static void tell_manager(const struct replica_status *status)
 {
     if (status->ready) {
         notify_manager("STATUS=serving in term %" PRIu64 ", leader %s", status->term, status->leader);
-    } else if (status->waiting != NULL) {
+    } else if (status->waiting != nullptr) {
         notify_manager("STATUS=waiting %s", status->waiting);
     } else {
         notify_manager("STATUS=can't serve: %s",
-                       status->leader == NULL ? "no leader is known" : "it is still catching up");
+                       status->leader == nullptr ? "no leader is known" : "it is still catching up");
     }
 }
 
 static void node_look(struct post *post)
 {
     struct node *node = post->data;
-    if (node->replica == NULL) {
+    if (node->replica == nullptr) {
         return;
     }
     service_look_again(node->service);
@@ -171,11 +171,11 @@ static void node_look(struct post *post)
     if (status.ready) {
         log_info(&node->log, "ready", LOG_TEXT("node", node->options->node),
                  LOG_TEXT("role", replica_role_name(status.role)),
-                 LOG_TEXT("leader", status.leader == NULL ? "" : status.leader), LOG_U64("term", status.term),
+                 LOG_TEXT("leader", status.leader == nullptr ? "" : status.leader), LOG_U64("term", status.term),
                  LOG_U64("applied_index", status.applied_index), LOG_TEXT("disk_io", figures.log_mode));
     } else if (!node->stopping) {
         log_warning(&node->log, "not ready", LOG_TEXT("node", node->options->node), LOG_U64("term", status.term),
-                    LOG_TEXT("reason", status.waiting != NULL ? status.waiting : "no leader is known"));
+                    LOG_TEXT("reason", status.waiting != nullptr ? status.waiting : "no leader is known"));
     }
 }
 
@@ -204,7 +204,7 @@ static void node_close_next(void *arg);
 static void replica_closed(void *arg)
 {
     struct node *node = arg;
-    node->replica = NULL;
+    node->replica = nullptr;
     service_detach(node->service);
     node->answers_until_ms = loop_mono_ms(&node->loop) + STOP_ANSWERS_MS;
     node_close_next(node);
@@ -213,14 +213,14 @@ static void replica_closed(void *arg)
 static void http_closed(void *arg)
 {
     struct node *node = arg;
-    node->http = NULL;
+    node->http = nullptr;
     node_close_next(node);
 }
 
 static void storage_closed(void *arg)
 {
     struct node *node = arg;
-    node->storage = NULL;
+    node->storage = nullptr;
     node_close_next(node);
 }
 
@@ -252,13 +252,13 @@ static void node_close_last(struct node *node)
 static void node_close_next(void *arg)
 {
     struct node *node = arg;
-    if (node->replica != NULL) {
+    if (node->replica != nullptr) {
         replica_close(node->replica, STOP_REPLICA_MS, replica_closed, node);
-    } else if (node->http != NULL && http_is_busy(node->http) && loop_mono_ms(&node->loop) < node->answers_until_ms) {
+    } else if (node->http != nullptr && http_is_busy(node->http) && loop_mono_ms(&node->loop) < node->answers_until_ms) {
         loop_timer_start(&node->loop, node->poll_timer, STOP_POLL_MS);
-    } else if (node->http != NULL) {
+    } else if (node->http != nullptr) {
         http_close(node->http, http_closed, node);
-    } else if (node->storage != NULL) {
+    } else if (node->storage != nullptr) {
         storage_close(node->storage, node->served, storage_closed, node);
     } else if (node->has_disk) {
         disk_uv_close(&node->disk, disk_closed, node);
@@ -277,10 +277,10 @@ static void node_begin_close(struct node *node)
     node->closing = true;
     reload_stop(node->reload);
     loop_timer_start(&node->loop, node->stop_timer, STOP_MS);
-    if (node->service != NULL) {
+    if (node->service != nullptr) {
         service_stop(node->service);
     }
-    if (node->http != NULL) {
+    if (node->http != nullptr) {
         http_quiesce(node->http);
     }
     node_close_next(node);
@@ -365,7 +365,7 @@ static void signals_block(void)
     sigset_t ours;
     CHECK(sigemptyset(&ours) == 0 && sigaddset(&ours, SIGTERM) == 0 && sigaddset(&ours, SIGINT) == 0);
     CHECK(sigaddset(&ours, SIGHUP) == 0);
-    CHECK(pthread_sigmask(SIG_BLOCK, &ours, NULL) == 0);
+    CHECK(pthread_sigmask(SIG_BLOCK, &ours, nullptr) == 0);
 }
 
 /* Unblocks SIGHUP, which main() has blocked until node_run has decided whether to handle it. */
@@ -373,16 +373,16 @@ static void signal_unblock_reload(void)
 {
     sigset_t reload;
     CHECK(sigemptyset(&reload) == 0 && sigaddset(&reload, SIGHUP) == 0);
-    CHECK(pthread_sigmask(SIG_UNBLOCK, &reload, NULL) == 0);
+    CHECK(pthread_sigmask(SIG_UNBLOCK, &reload, nullptr) == 0);
 }
 
 int node_run(struct options *options)
 {
     struct node *node = calloc(1, sizeof *node);
-    CHECK(node != NULL);
+    CHECK(node != nullptr);
     node->options = options;
     node->tokens = options->tokens;
-    options->tokens = NULL;
+    options->tokens = nullptr;
     log_writer_open(&node->log_writer, STDERR_FILENO, options->log_format, options->log_level, &node->log);
     node->connections = raise_open_files(&node->log);
     reserve_open_files(node->connections);
@@ -402,20 +402,20 @@ int node_run(struct options *options)
         notify_manager("READY=1"); /* the HTTP port is open, even if it can only report what the node waits for */
     }
     loop_uv_watch_signals(node->uv, signal_received, node);
-    if (node->tokens != NULL || options->tls_cert != NULL || !has_terminal()) {
+    if (node->tokens != nullptr || options->tls_cert != nullptr || !has_terminal()) {
         loop_uv_watch_reload(node->uv, reload_asked, node);
     }
     signal_unblock_reload();
     loop_uv_run(node->uv);
     signals_block(); /* closing the loop restores the signals' default action, which would kill the process */
-    log_writer_watch(&node->log_writer, NULL, NULL);
+    log_writer_watch(&node->log_writer, nullptr, nullptr);
     if (node->exit_code == EXIT_ASKED) {
         log_info(&node->log, "stopped", LOG_TEXT("node", options->node));
     }
     loop_post_cancel(&node->loop, &node->look);
-    if (node->service != NULL) {
+    if (node->service != nullptr) {
         service_close(node->service);
-        node->service = NULL;
+        node->service = nullptr;
     }
     reload_close(node->reload);
     loop_timer_close(&node->loop, node->stop_timer);

@@ -77,7 +77,7 @@ static enum error authority_check(const char *path, struct error_text *error)
 {
     struct buffer pem;
     buffer_init(&pem);
-    enum error failed = file_read(path, (size_t)LIMIT_PEM_FILE_BYTES, &pem, NULL, error);
+    enum error failed = file_read(path, (size_t)LIMIT_PEM_FILE_BYTES, &pem, nullptr, error);
     buffer_close(&pem);
     return failed;
 }
@@ -97,16 +97,16 @@ static bool ask(const char *url, const struct credentials *credentials, const st
                 struct api_joined *joined, struct error_text *why)
 {
     CURL *curl = curl_easy_init();
-    CHECK(curl != NULL);
+    CHECK(curl != nullptr);
     struct buffer answer;
     buffer_init(&answer);
-    struct curl_slist *headers = curl_slist_append(NULL, "Content-Type: application/json");
+    struct curl_slist *headers = curl_slist_append(nullptr, "Content-Type: application/json");
     const char *secret = credentials->authorization;
     char detail[CURL_ERROR_SIZE] = "";
     trust_system(curl);
     /* The addresses of a name are shuffled, so that the retries don't all go to the same node, which may hang. */
-    bool is_set = headers != NULL && (secret[0] == 0 || curl_slist_append(headers, secret) != NULL) &&
-                  (credentials->authority == NULL || trust_only(curl, credentials->authority)) &&
+    bool is_set = headers != nullptr && (secret[0] == 0 || curl_slist_append(headers, secret) != nullptr) &&
+                  (credentials->authority == nullptr || trust_only(curl, credentials->authority)) &&
                   curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, detail) == CURLE_OK &&
                   curl_easy_setopt(curl, CURLOPT_DNS_SHUFFLE_ADDRESSES, 1L) == CURLE_OK &&
                   curl_easy_setopt(curl, CURLOPT_URL, url) == CURLE_OK &&
@@ -164,7 +164,7 @@ static void ask_until_answered(struct node *node, const struct replica_member *s
 {
     struct address_text raft;
     const struct replica_member *moved = spec_find(&node->options->moved, self->name);
-    self = moved != NULL ? moved : self;
+    self = moved != nullptr ? moved : self;
     spec_address_print(self->host, self->raft_port, &raft);
     const struct api_join join = {
         .name = self->name,
@@ -184,7 +184,7 @@ static void ask_until_answered(struct node *node, const struct replica_member *s
         backoff_ms = 2 * backoff_ms < JOIN_BACKOFF_MAX_MS ? 2 * backoff_ms : JOIN_BACKOFF_MAX_MS;
         struct error_text why;
         /* The token file is read again for each retry, because an operator may have replaced it. */
-        if (secret != NULL && credentials_read(secret, credentials, &why) != ERROR_NONE) {
+        if (secret != nullptr && credentials_read(secret, credentials, &why) != ERROR_NONE) {
             log_warning(&node->log, "using the previous token", LOG_TEXT("reason", why.text));
         }
     }
@@ -198,11 +198,11 @@ int node_join(struct node *node)
     const struct replica_member *self = &node->spec.members[0];
     CHECK(node->spec.n_members == 1 && curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
     const char *secret = node->options->join_token_file;
-    struct credentials credentials = {.authority = node->options->join_ca != NULL ? node->options->join_ca
+    struct credentials credentials = {.authority = node->options->join_ca != nullptr ? node->options->join_ca
                                                                                   : node->options->tls_ca};
     /* The files are read first, so that an unusable one leaves no identity in the data directory. */
-    enum error failed = secret == NULL ? ERROR_NONE : credentials_read(secret, &credentials, &error);
-    if (failed == ERROR_NONE && credentials.authority != NULL) {
+    enum error failed = secret == nullptr ? ERROR_NONE : credentials_read(secret, &credentials, &error);
+    if (failed == ERROR_NONE && credentials.authority != nullptr) {
         failed = authority_check(credentials.authority, &error);
     }
     if (failed == ERROR_NONE) {
@@ -216,7 +216,7 @@ int node_join(struct node *node)
     explicit_bzero(credentials.authorization, sizeof credentials.authorization);
     curl_global_cleanup();
     if (failed != ERROR_NONE) {
-        log_write(&node->log, LOG_LEVEL_ERROR, slice_of(error.text), NULL, 0);
+        log_write(&node->log, LOG_LEVEL_ERROR, slice_of(error.text), nullptr, 0);
         return failed == ERROR_INVALID ? EXIT_USAGE : EXIT_RUNTIME;
     }
     log_info(&node->log, "joined", LOG_TEXT("node", self->name), LOG_U64("id", joined.id));

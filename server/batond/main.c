@@ -31,11 +31,11 @@ static void signals_catch(void)
     sigset_t both;
     CHECK(sigemptyset(&both) == 0 && sigaddset(&both, SIGTERM) == 0 && sigaddset(&both, SIGINT) == 0);
     action.sa_mask = both;
-    CHECK(sigaction(SIGTERM, &action, NULL) == 0 && sigaction(SIGINT, &action, NULL) == 0);
-    CHECK(pthread_sigmask(SIG_UNBLOCK, &both, NULL) == 0);
+    CHECK(sigaction(SIGTERM, &action, nullptr) == 0 && sigaction(SIGINT, &action, nullptr) == 0);
+    CHECK(pthread_sigmask(SIG_UNBLOCK, &both, nullptr) == 0);
     sigset_t reload;
     CHECK(sigemptyset(&reload) == 0 && sigaddset(&reload, SIGHUP) == 0);
-    CHECK(pthread_sigmask(SIG_BLOCK, &reload, NULL) == 0);
+    CHECK(pthread_sigmask(SIG_BLOCK, &reload, nullptr) == 0);
 }
 
 static void print_versions(void)
@@ -68,7 +68,7 @@ int main(int argc, char *argv[])
     case OPTIONS_RUN:
         /* Check the addresses before anything is created on disk. startup.c checks them again with the member list that
          * is stored in the data directory. */
-        if (options_resolve(&options, options.has_cluster ? &options.cluster : NULL, &endpoints, &error) !=
+        if (options_resolve(&options, options.has_cluster ? &options.cluster : nullptr, &endpoints, &error) !=
             ERROR_NONE) {
             exit_code = EXIT_USAGE;
             break;

@@ -11,8 +11,8 @@ enum error pem_files_read(const struct options *options, struct buffer files[TLS
     enum error failed = ERROR_NONE;
     for (size_t i = 0; i < TLS_FILES; i++) {
         buffer_init(&files[i]);
-        if (paths[i] != NULL && failed == ERROR_NONE) {
-            failed = file_read(paths[i], (size_t)LIMIT_PEM_FILE_BYTES, &files[i], NULL, error);
+        if (paths[i] != nullptr && failed == ERROR_NONE) {
+            failed = file_read(paths[i], (size_t)LIMIT_PEM_FILE_BYTES, &files[i], nullptr, error);
         }
     }
     return failed;

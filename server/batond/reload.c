@@ -61,14 +61,14 @@ struct reload {
 
 static bool group_exists(const struct options *options, enum group group)
 {
-    return (group == GROUP_TOKENS ? options->tokens_file : options->tls_cert) != NULL;
+    return (group == GROUP_TOKENS ? options->tokens_file : options->tls_cert) != nullptr;
 }
 
 static enum error read_tls(const struct options *options, struct contents *contents)
 {
     const char *const paths[GROUP_FILES] = {options->tls_cert, options->tls_key, options->tls_ca};
     enum error failed = pem_files_read(options, contents->files, &contents->error);
-    for (size_t i = 0; i < GROUP_FILES && paths[i] != NULL && failed == ERROR_NONE; i++) {
+    for (size_t i = 0; i < GROUP_FILES && paths[i] != nullptr && failed == ERROR_NONE; i++) {
         if (!pem_is_complete(buffer_slice(&contents->files[i]))) {
             failed = error_set(&contents->error, ERROR_INVALID, "%.200s is empty or truncated", paths[i]);
         }
@@ -82,7 +82,7 @@ static enum error check_mounts(const struct options *options, enum group group, 
 {
     const char *const paths[GROUPS][GROUP_FILES] = {
         [GROUP_TOKENS] = {options->tokens_file}, [GROUP_TLS] = {options->tls_cert, options->tls_key, options->tls_ca}};
-    for (size_t i = 0; i < GROUP_FILES && paths[group][i] != NULL; i++) {
+    for (size_t i = 0; i < GROUP_FILES && paths[group][i] != nullptr; i++) {
         struct stat status;
         if (lstat(paths[group][i], &status) == 0 && status.st_nlink == 0) {
             return error_set(error, ERROR_INVALID,
@@ -165,7 +165,7 @@ static enum error check_certificate(const struct reload *reload, struct contents
         .next = buffer_slice(&contents->files[TLS_CERTIFICATE]),
         .node = node->options->node,
         .http_address = node->endpoints.advertise_http.text,
-        .peer_host = node->network_tls != NULL && self != NULL ? self->host : NULL,
+        .peer_host = node->network_tls != nullptr && self != nullptr ? self->host : nullptr,
         .is_confirmed = trigger == TRIGGER_SIGNAL,
     };
     return certificate_check_change(&change, &contents->error);
@@ -197,7 +197,7 @@ static enum error replace_tls(struct reload *reload, struct contents *contents, 
     enum error failed = check_certificate(reload, contents, trigger);
     /* The peers' TLS is reloaded first. It rejects all files that the HTTP server would reject, so either both change
      * or neither does. */
-    if (failed == ERROR_NONE && node->network_tls != NULL) {
+    if (failed == ERROR_NONE && node->network_tls != nullptr) {
         failed = network_tls_reload(node->network_tls, &peers, &contents->error);
     }
     if (failed == ERROR_NONE) {
@@ -276,7 +276,7 @@ static void poll_due(void *arg)
 {
     struct reload *reload = arg;
     struct node *node = reload->node;
-    if (node->tokens != NULL && tokens_expire(node->tokens, loop_wall_ms(&node->loop))) {
+    if (node->tokens != nullptr && tokens_expire(node->tokens, loop_wall_ms(&node->loop))) {
         service_use_tokens(node->service, node->tokens);
     }
     reload->is_reading = true;
@@ -289,7 +289,7 @@ static void poll_due(void *arg)
 struct reload *reload_open(struct node *node)
 {
     struct reload *reload = calloc(1, sizeof *reload);
-    CHECK(reload != NULL);
+    CHECK(reload != nullptr);
     reload->node = node;
     reload->timer = loop_timer_open(&node->loop, poll_due, reload);
     reload->work = (struct work){.run = poll_run, .done = poll_done, .data = reload};
@@ -300,7 +300,7 @@ struct reload *reload_open(struct node *node)
         reload->history[group] = (struct history){.seen = contents.fingerprint, .handled = contents.fingerprint};
         if (group == GROUP_TLS) {
             keep_certificate(reload, &contents);
-        } else if (node->tokens != NULL &&
+        } else if (node->tokens != nullptr &&
                    (contents.failed != ERROR_NONE || replace_tokens(node, &contents) != ERROR_NONE ||
                     contents.error.text[0] != 0)) {
             /* The tokens file has become invalid since the flags were parsed. Let the first poll report that. */
@@ -318,7 +318,7 @@ void reload_start(struct reload *reload)
     struct error_text error;
     service_note_certificates(node->service, reload->periods);
     /* With --tls-ca, start_network has already done a stricter check. */
-    if (options->tls_cert != NULL && options->tls_ca == NULL &&
+    if (options->tls_cert != nullptr && options->tls_ca == nullptr &&
         certificate_check_period(options->tls_cert, buffer_slice(&reload->certificate), &error) != ERROR_NONE) {
         log_error(&node->log, "clients will reject this node's certificate", LOG_TEXT("reason", error.text));
     }

@@ -47,7 +47,7 @@ static int exit_code_of_data(enum error error)
 
 static int start_fail(struct node *node, int exit_code, const struct error_text *error)
 {
-    log_write(&node->log, LOG_LEVEL_ERROR, slice_of(error->text), NULL, 0);
+    log_write(&node->log, LOG_LEVEL_ERROR, slice_of(error->text), nullptr, 0);
     return exit_code;
 }
 
@@ -77,7 +77,7 @@ static int start_storage(struct node *node)
     }
     node->has_disk = true;
     const char *warning = filesystem_warning(options->data_dir);
-    if (warning != NULL) {
+    if (warning != nullptr) {
         log_warning(&node->log, warning, LOG_TEXT("data_dir", options->data_dir));
     }
     struct storage_options storage = {
@@ -108,7 +108,7 @@ static int start_identity(struct node *node)
     struct error_text error;
     struct options *options = node->options;
     const struct storage_identity *identity = storage_identity(node->storage);
-    if (identity == NULL) {
+    if (identity == nullptr) {
         return EXIT_ASKED;
     }
     if (options->has_node && strcmp(options->node, identity->name) != 0) {
@@ -135,14 +135,14 @@ static int start_identity(struct node *node)
      * member list has only its own entry, by which the other members know it. */
     bool has_joined = identity->initialised && !slice_is_present(identity->founders);
     node->spec_is_default = node->spec.n_members == 1 && !options->has_cluster && !has_joined;
-    if (spec_find(&options->moved, options->node) != NULL) {
+    if (spec_find(&options->moved, options->node) != nullptr) {
         return EXIT_ASKED; /* no warning: a moved node's --cluster may have its old or its new address */
     }
     const struct replica_member *own = spec_find(&options->cluster, options->node);
     if (options->has_cluster && !has_joined && !spec_equal(&options->cluster, &node->spec)) {
         log_warning(&node->log, "ignoring --cluster: it differs from the stored member list",
                     LOG_SLICE("counts", identity->spec));
-    } else if (has_joined && own != NULL && !spec_member_equal(own, &node->spec.members[0])) {
+    } else if (has_joined && own != nullptr && !spec_member_equal(own, &node->spec.members[0])) {
         log_warning(&node->log, "ignoring this node's address in --cluster: it differs from the stored address",
                     LOG_SLICE("counts", identity->spec));
     }
@@ -152,7 +152,7 @@ static int start_identity(struct node *node)
 static bool is_to_join(const struct node *node)
 {
     const struct storage_identity *identity = storage_identity(node->storage);
-    return node->options->join != NULL && (identity == NULL || !identity->initialised);
+    return node->options->join != nullptr && (identity == nullptr || !identity->initialised);
 }
 
 /* Reduces `spec` to the entry of `name`. A joining node learns the other members from the cluster. */
@@ -177,7 +177,7 @@ static int start_spec(struct node *node)
     struct error_text error;
     struct options *options = node->options;
     const struct storage_identity *identity = storage_identity(node->storage);
-    if (options->join == NULL && identity != NULL && replica_join_is_open(identity)) {
+    if (options->join == nullptr && identity != nullptr && replica_join_is_open(identity)) {
         options->join = options->rejoin; /* continue an interrupted rejoin */
     }
     if (node->spec.n_members == 0 && options->has_cluster) {
@@ -191,7 +191,7 @@ static int start_spec(struct node *node)
         spec_keep_own(&node->spec, options->node);
     }
     bool is_given = node->spec.n_members > 0 && !node->spec_is_default;
-    if (options_resolve(options, is_given ? &node->spec : NULL, &node->endpoints, &error) != ERROR_NONE) {
+    if (options_resolve(options, is_given ? &node->spec : nullptr, &node->endpoints, &error) != ERROR_NONE) {
         return start_fail(node, EXIT_USAGE, &error);
     }
     if (node->spec.n_members == 0) {
@@ -223,9 +223,9 @@ static void start_hosts(struct node *node)
     struct slice rest = node->options->allow_hosts;
     while (rest.len > 0) {
         const uint8_t *comma = memchr(rest.base, ',', rest.len);
-        size_t len = comma == NULL ? rest.len : (size_t)(comma - rest.base);
+        size_t len = comma == nullptr ? rest.len : (size_t)(comma - rest.base);
         hosts_add(node, text_trim((struct slice){.base = rest.base, .len = len}));
-        size_t skip = comma == NULL ? rest.len : len + 1;
+        size_t skip = comma == nullptr ? rest.len : len + 1;
         rest = (struct slice){.base = rest.base + skip, .len = rest.len - skip};
     }
 }
@@ -251,7 +251,7 @@ static int start_http(struct node *node)
         .log_writer = &node->log_writer,
     };
     node->service = service_open(&service);
-    if (node->tokens != NULL) {
+    if (node->tokens != nullptr) {
         service_use_tokens(node->service, node->tokens);
     }
     struct buffer pem[TLS_FILES];
@@ -271,7 +271,7 @@ static int start_http(struct node *node)
         .connections = node->connections,
         .reserve = service.reserve,
         .compat = node->options->http_compat,
-        .tls = tls.certificate == NULL ? NULL : &tls,
+        .tls = tls.certificate == nullptr ? nullptr : &tls,
         .body_limit = service_body_limit,
         .request = service_request,
         .body_too_large = service_refuse_body,
@@ -313,7 +313,7 @@ static int start_network(struct node *node)
     const struct options *options = node->options;
     network_uv_open(&node->network, loop_uv_handle(node->uv));
     node->has_network = true;
-    if (options->tls_ca != NULL) {
+    if (options->tls_ca != nullptr) {
         if (open_peer_tls(node, &error) != ERROR_NONE) {
             return start_fail(node, EXIT_USAGE, &error);
         }
@@ -334,14 +334,14 @@ enum { BOOT_ID_BYTES = 40 };
 static const char *read_boot_id(char id[BOOT_ID_BYTES])
 {
     FILE *file = fopen("/proc/sys/kernel/random/boot_id", "re");
-    if (file != NULL) {
+    if (file != nullptr) {
         bool is_read = fscanf(file, "%39[!-~]", id) == 1;
         (void)fclose(file);
-        return is_read ? id : NULL;
+        return is_read ? id : nullptr;
     }
     const char *digits = getenv("BOOT_ID");
-    if (digits == NULL || strspn(digits, "0123456789abcdef") != 32) {
-        return NULL;
+    if (digits == nullptr || strspn(digits, "0123456789abcdef") != 32) {
+        return nullptr;
     }
     (void)snprintf(id, BOOT_ID_BYTES, "%.8s-%.4s-%.4s-%.4s-%.12s", digits, digits + 8, digits + 12, digits + 16,
                    digits + 20);
@@ -356,7 +356,7 @@ static int start_replica(struct node *node)
     struct replica_options replica = {
         .loop = &node->loop,
         .log = &node->log,
-        .network = node->network_tls == NULL ? &node->network : &node->guarded,
+        .network = node->network_tls == nullptr ? &node->network : &node->guarded,
         .storage = node->storage,
         .name = options->node,
         .members = node->spec.members,
@@ -366,7 +366,7 @@ static int start_replica(struct node *node)
         .listen_host = node->endpoints.raft.host,
         .listen_port = node->endpoints.raft.port,
         .advertise_http = node->endpoints.advertise_http.text,
-        .wants_permits = node->tokens != NULL,
+        .wants_permits = node->tokens != nullptr,
         .founding_wait_ms = host_is_loopback(node->endpoints.raft.host) ? 0 : FOUNDING_WAIT_MS,
         .version = BATON_VERSION,
         .boot_id = read_boot_id(boot_id),
@@ -415,17 +415,17 @@ static void log_start(struct node *node)
              LOG_TEXT("advertise_http", node->endpoints.advertise_http.text),
              LOG_TEXT("data_dir", node->options->data_dir), LOG_TEXT("disk_io", figures.log_mode),
              LOG_SLICE("cluster", buffer_slice(&spec)),
-             LOG_TEXT("peers", node->network_tls != NULL            ? "tls"
+             LOG_TEXT("peers", node->network_tls != nullptr            ? "tls"
                                : node->options->cluster_key_len > 0 ? "keyed"
                                                                     : "unprotected"),
-             LOG_U64("tokens", node->tokens == NULL ? 0 : node->tokens->n));
+             LOG_U64("tokens", node->tokens == nullptr ? 0 : node->tokens->n));
     buffer_close(&spec);
 }
 
 int node_start(struct node *node)
 {
     int (*const steps[])(struct node *) = {start_storage, start_identity, start_spec};
-    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+    for (size_t i = 0; i < _Countof(steps); i++) {
         int exit_code = steps[i](node);
         if (exit_code != EXIT_ASKED) {
             return exit_code;

@@ -25,7 +25,7 @@ struct backup_encoder {
 struct backup_encoder *backup_encoder_open(struct lock_table_snapshot *snapshot, const struct backup_head *head)
 {
     struct backup_encoder *encoder = calloc(1, sizeof *encoder);
-    CHECK(encoder != NULL);
+    CHECK(encoder != nullptr);
     encoder->head = *head;
     encoder->chunks = snapshot_encoder_open(snapshot);
     buffer_init(&encoder->chunk);
@@ -34,7 +34,7 @@ struct backup_encoder *backup_encoder_open(struct lock_table_snapshot *snapshot,
 
 void backup_encoder_close(struct backup_encoder *encoder)
 {
-    if (encoder != NULL) {
+    if (encoder != nullptr) {
         snapshot_encoder_close(encoder->chunks);
         buffer_close(&encoder->chunk);
         free(encoder);
@@ -127,7 +127,7 @@ static enum error read_part(struct reading *r)
                          "offset %u: the backup has format %u, and this build reads format %u: use a newer batond",
                          BACKUP_HEAD_FORMAT, (unsigned)r->checker.format, BACKUP_FORMAT);
     }
-    return fault != NULL ? refuse(r, ERROR_CORRUPT, fault) : ERROR_NONE;
+    return fault != nullptr ? refuse(r, ERROR_CORRUPT, fault) : ERROR_NONE;
 }
 
 static enum error decode_part(struct reading *r, enum backup_part kind)

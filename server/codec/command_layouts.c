@@ -89,7 +89,7 @@ static const struct layout firing_facts_layout = {&wire__firing_facts__descripto
  * the command declares no timetable. */
 static void declared_facts_to_wire(const struct firing_facts *facts, Wire__Declaration *wire)
 {
-    if (wire != NULL) {
+    if (wire != nullptr) {
         WIRE_SET(wire, hash, facts->declared_hash);
         WIRE_SET(wire, next_s, facts->declared_next_s);
     }
@@ -97,7 +97,7 @@ static void declared_facts_to_wire(const struct firing_facts *facts, Wire__Decla
 
 static void declared_facts_from_wire(const Wire__Declaration *wire, struct firing_facts *facts)
 {
-    if (wire != NULL) {
+    if (wire != nullptr) {
         facts->declared_hash = wire->hash;
         facts->declared_next_s = wire->next_s;
     }
@@ -154,7 +154,7 @@ static const struct layout parent_facts_layout = {
 static bool endless_acquire_is_valid(const struct acquire_command *acquire)
 {
     return !acquire->has_ttl && !acquire->has_estimate && !slice_is_present(acquire->occurrence) &&
-           !acquire->wants_firing && !acquire->is_provisional && !acquire->is_standby && acquire->declaration == NULL;
+           !acquire->wants_firing && !acquire->is_provisional && !acquire->is_standby && acquire->declaration == nullptr;
 }
 
 static bool decline_is_valid(const struct acquire_command *acquire)
@@ -174,7 +174,7 @@ static bool acquire_is_valid(const void *record)
     if (slice_is_present(acquire->occurrence) ? acquire->wants_firing : acquire->occurrence_period_s != 0) {
         return false;
     }
-    if (acquire->declaration != NULL &&
+    if (acquire->declaration != nullptr &&
         (acquire->declaration->is_admin || !number_keeps_rule(acquire->facts.declared_next_s, &seconds_rule))) {
         return false;
     }
@@ -575,13 +575,13 @@ static bool heartbeat_is_valid(const void *record)
     const struct heartbeat_command *heartbeat = record;
     return quota_is_valid(heartbeat->prefixes,
                           heartbeat->max_agents | heartbeat->max_host_agents | heartbeat->max_listed_jobs) &&
-           (heartbeat_is_short(heartbeat) || agent_report_field_out_of_range(&heartbeat->report) == NULL);
+           (heartbeat_is_short(heartbeat) || agent_report_field_out_of_range(&heartbeat->report) == nullptr);
 }
 
 static void heartbeat_from_wire(struct wire_reader *reader, const void *message, void *record)
 {
     const Wire__Heartbeat *wire = message;
-    reader_expect(reader, heartbeat_is_short(record) == (wire->report == NULL), ERROR_INVALID);
+    reader_expect(reader, heartbeat_is_short(record) == (wire->report == nullptr), ERROR_INVALID);
 }
 
 static const struct field heartbeat_fields[] = {
@@ -670,7 +670,7 @@ static const struct {
     Wire__Command__KindCase number;
     const struct layout *layout;
 } kinds[] = {
-    [COMMAND_NOOP] = {WIRE__COMMAND__KIND_NOOP, NULL},
+    [COMMAND_NOOP] = {WIRE__COMMAND__KIND_NOOP, nullptr},
     [COMMAND_LEADER] = {WIRE__COMMAND__KIND_LEADER, &leader_layout},
     [COMMAND_ACQUIRE] = {WIRE__COMMAND__KIND_ACQUIRE, &acquire_layout},
     [COMMAND_RENEW] = {WIRE__COMMAND__KIND_RENEW, &renew_layout},
@@ -705,7 +705,7 @@ static const struct {
     [COMMAND_DELETE_ACK] = {WIRE__COMMAND__KIND_DELETE_ACK, &delete_schedule_layout},
     [COMMAND_PUT_NODE] = {WIRE__COMMAND__KIND_PUT_NODE, &put_node_layout},
 };
-#define KINDS (sizeof kinds / sizeof kinds[0])
+#define KINDS _Countof(kinds)
 
 const struct layout *command_layout(enum command_kind kind)
 {
@@ -751,7 +751,7 @@ enum error command_from_wire(const Wire__Command *wire, struct arena *arena, str
     command->kind = (enum command_kind)kind;
     command->origin = (struct origin){0};
     enum error error =
-        wire->origin != NULL ? layout_decode(&origin_layout, wire->origin, arena, &command->origin) : ERROR_NONE;
+        wire->origin != nullptr ? layout_decode(&origin_layout, wire->origin, arena, &command->origin) : ERROR_NONE;
     if (error != ERROR_NONE) {
         return error;
     }

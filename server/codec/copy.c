@@ -19,9 +19,9 @@ static bool copy_text(struct copier *copier, struct slice *text)
     if (!slice_is_present(*text)) {
         return true;
     }
-    if (copier->arena != NULL) {
+    if (copier->arena != nullptr) {
         *text = arena_copy(copier->arena, *text);
-    } else if (copier->texts != NULL) {
+    } else if (copier->texts != nullptr) {
         text->base = memcpy(copier->texts + copier->text_bytes, text->base, text->len);
     }
     copier->text_bytes += text->len;
@@ -32,14 +32,14 @@ static bool copy_text(struct copier *copier, struct slice *text)
 static bool copy_items(struct copier *copier, const struct field *field, const ProtobufCFieldDescriptor *proto,
                        uint8_t *record, const uint8_t *originals, size_t n)
 {
-    if (field->is_pointer && copier->arena == NULL) {
+    if (field->is_pointer && copier->arena == nullptr) {
         return true;
     }
     size_t size = field_item_size(field, proto);
     uint8_t *items = record + field->value.offset;
     if (field->is_pointer) {
         items = arena_alloc(copier->arena, n * size);
-        if (items == NULL) {
+        if (items == nullptr) {
             return false;
         }
         memcpy(items, originals, n * size);
@@ -48,7 +48,7 @@ static bool copy_items(struct copier *copier, const struct field *field, const P
     bool fits = true;
     for (size_t i = 0; fits && i < n; i++) {
         void *item = items + i * size;
-        if (field->layout != NULL) {
+        if (field->layout != nullptr) {
             fits = copy_fields(copier, field->layout, item);
         } else if (proto->type == PROTOBUF_C_TYPE_BYTES) {
             fits = copy_text(copier, item);
@@ -63,7 +63,7 @@ static bool copy_fields(struct copier *copier, const struct layout *layout, void
     const ProtobufCFieldDescriptor *proto = layout->descriptor->fields;
     for (const struct field *field = layout->fields, *end = field + layout->n_fields; field < end; field++, proto++) {
         if (proto->type == PROTOBUF_C_TYPE_MESSAGE || proto->label == PROTOBUF_C_LABEL_REPEATED) {
-            const uint8_t *originals = NULL;
+            const uint8_t *originals = nullptr;
             size_t n = field->is_custom ? 0 : field_items(field, proto, record, &originals);
             if (n > 0 && !copy_items(copier, field, proto, record, originals, n)) {
                 return false;
@@ -82,15 +82,15 @@ bool copy_command(struct arena *arena, const struct command *from, struct comman
     *to = *from;
     const struct layout *layout = command_layout(from->kind);
     struct copier copier = {.arena = arena};
-    return (layout == NULL || copy_fields(&copier, layout, command_body(to))) &&
+    return (layout == nullptr || copy_fields(&copier, layout, command_body(to))) &&
            copy_fields(&copier, &origin_layout, &to->origin);
 }
 
 void copy_outcome(struct arena *arena, const struct outcome *from, const struct outcome *shared, struct outcome *to)
 {
     *to = *from;
-    if (shared != NULL) {
-        to->holders = NULL;
+    if (shared != nullptr) {
+        to->holders = nullptr;
     }
     struct copier copier = {.arena = arena};
     CHECK(copy_fields(&copier, &outcome_layout, to));
@@ -98,10 +98,10 @@ void copy_outcome(struct arena *arena, const struct outcome *from, const struct 
      * (`released_freeze`). So their texts are copied here. */
     struct slice *texts[] = {&to->blocker.job, &to->blocker.host, &to->blocker.message,
                              &to->ack.job,     &to->ack.actor,    &to->ack.reason};
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         CHECK(copy_text(&copier, texts[i]));
     }
-    if (shared != NULL) {
+    if (shared != nullptr) {
         to->holders = shared->holders;
     }
 }

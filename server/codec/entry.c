@@ -163,7 +163,7 @@ static enum error entry_take_commands(const Wire__Entry *wire, struct arena *are
                                       struct error_text *text)
 {
     struct command *commands = arena_alloc(arena, wire->n_commands * sizeof *commands);
-    if (commands == NULL) {
+    if (commands == nullptr) {
         return error_set(text, ERROR_INVALID, "a log entry exceeds its memory limit");
     }
     for (size_t i = 0; i < wire->n_commands; i++) {
@@ -194,14 +194,14 @@ enum error entry_decode(struct slice bytes, struct arena *arena, struct entry *e
     }
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__Entry *wire = wire__entry__unpack(&allocator, body.len, body.base);
-    if (wire == NULL) {
+    if (wire == nullptr) {
         return error_set(text, ERROR_INVALID, "the body of a log entry is malformed");
     }
-    if (!wire_is_known(&wire->base) || (wire->header != NULL && !wire_is_known(&wire->header->base))) {
+    if (!wire_is_known(&wire->base) || (wire->header != nullptr && !wire_is_known(&wire->header->base))) {
         return error_set(text, ERROR_VERSION,
                          "a log entry has a field that this build doesn't know: install the newer batond");
     }
-    if (wire->header == NULL || !wire_take_fixed(wire->header->run_id, entry->run_id, sizeof entry->run_id)) {
+    if (wire->header == nullptr || !wire_take_fixed(wire->header->run_id, entry->run_id, sizeof entry->run_id)) {
         return error_set(text, ERROR_INVALID, "a log entry has no proposer");
     }
     entry->batch = wire->header->batch;

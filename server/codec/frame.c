@@ -10,9 +10,9 @@
 #include "codec/snapshot.h"
 #include "core/model/feature_version.h"
 
-_Static_assert(FOUNDING_EMPTY == (int)WIRE__FOUNDING_STATE__FOUNDING_EMPTY, "number on the wire");
-_Static_assert(FOUNDING_LIST == (int)WIRE__FOUNDING_STATE__FOUNDING_LIST, "number on the wire");
-_Static_assert(FOUNDING_NONE == (int)WIRE__FOUNDING_STATE__FOUNDING_NONE, "number on the wire");
+static_assert(FOUNDING_EMPTY == (int)WIRE__FOUNDING_STATE__FOUNDING_EMPTY, "number on the wire");
+static_assert(FOUNDING_LIST == (int)WIRE__FOUNDING_STATE__FOUNDING_LIST, "number on the wire");
+static_assert(FOUNDING_NONE == (int)WIRE__FOUNDING_STATE__FOUNDING_NONE, "number on the wire");
 
 /* ---- hello and proof ---- */
 
@@ -109,7 +109,7 @@ static bool hints_from_wire(const Wire__Hello *wire, struct arena *arena, struct
         return true;
     }
     struct frame_member_address *hints = arena_alloc(arena, wire->n_hints * sizeof *hints);
-    if (hints == NULL) {
+    if (hints == nullptr) {
         return false;
     }
     for (size_t i = 0; i < wire->n_hints; i++) {
@@ -127,7 +127,7 @@ static bool frame_decode_hello(struct slice body, struct arena *arena, struct fr
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__Hello *wire = wire__hello__unpack(&allocator, body.len, body.base);
-    if (wire == NULL) {
+    if (wire == nullptr) {
         return false;
     }
     struct frame_hello *hello = &frame->hello;
@@ -168,7 +168,7 @@ static bool frame_decode_proof(struct slice body, struct arena *arena, struct fr
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__Proof *wire = wire__proof__unpack(&allocator, body.len, body.base);
-    return wire != NULL && wire_is_known(&wire->base) &&
+    return wire != nullptr && wire_is_known(&wire->base) &&
            wire_take_fixed(wire->mac, frame->proof.mac, sizeof frame->proof.mac);
 }
 
@@ -195,7 +195,7 @@ static bool frame_decode_founding_question(struct slice body, struct arena *aren
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__FoundingQuestion *wire = wire__founding_question__unpack(&allocator, body.len, body.base);
-    if (wire == NULL || !wire_is_known(&wire->base)) {
+    if (wire == nullptr || !wire_is_known(&wire->base)) {
         return false;
     }
     struct frame_founding_question *question = &frame->founding_question;
@@ -256,11 +256,11 @@ static bool frame_decode_founding_answer(struct slice body, struct arena *arena,
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__FoundingAnswer *wire = wire__founding_answer__unpack(&allocator, body.len, body.base);
-    if (wire == NULL || !wire_is_known(&wire->base) || !founders_are_valid((int)wire->state, wire->n_founders)) {
+    if (wire == nullptr || !wire_is_known(&wire->base) || !founders_are_valid((int)wire->state, wire->n_founders)) {
         return false;
     }
     struct frame_member *founders = arena_alloc(arena, wire->n_founders * sizeof *founders);
-    if (founders == NULL || !founders_from_wire(wire, founders)) {
+    if (founders == nullptr || !founders_from_wire(wire, founders)) {
         return false;
     }
     struct frame_founding_answer *answer = &frame->founding_answer;
@@ -296,7 +296,7 @@ static bool frame_decode_clock(struct slice body, struct arena *arena, struct fr
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__Clock *wire = wire__clock__unpack(&allocator, body.len, body.base);
-    if (wire == NULL || !wire_is_known(&wire->base)) {
+    if (wire == nullptr || !wire_is_known(&wire->base)) {
         return false;
     }
     frame->clock = (struct frame_clock){.request = wire->request, .response = wire->response, .wall_ms = wire->wall_ms};
@@ -321,7 +321,7 @@ static bool frame_decode_zones(struct slice body, struct arena *arena, struct fr
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__Zones *wire = wire__zones__unpack(&allocator, body.len, body.base);
-    if (wire == NULL || !wire_is_known(&wire->base) || wire->n_keys != wire->n_digests || wire->n_keys == 0 ||
+    if (wire == nullptr || !wire_is_known(&wire->base) || wire->n_keys != wire->n_digests || wire->n_keys == 0 ||
         wire->n_keys > LIMIT_COMPARED_ZONES) {
         return false;
     }
@@ -346,7 +346,7 @@ static bool frame_decode_seen(struct slice body, struct arena *arena, struct fra
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__Seen *wire = wire__seen__unpack(&allocator, body.len, body.base);
-    if (wire == NULL || !wire_is_known(&wire->base) || wire->n_keys == 0 || wire->n_keys > LIMIT_AGENTS) {
+    if (wire == nullptr || !wire_is_known(&wire->base) || wire->n_keys == 0 || wire->n_keys > LIMIT_AGENTS) {
         return false;
     }
     frame->seen = (struct frame_seen){.keys = wire->keys, .n_keys = wire->n_keys};

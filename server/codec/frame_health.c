@@ -59,12 +59,12 @@ bool frame_decode_health(struct slice body, struct arena *arena, struct frame *f
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__Health *wire = wire__health__unpack(&allocator, body.len, body.base);
-    if (wire == NULL || !wire_is_known(&wire->base) || wire->count != wire->n_reasons ||
+    if (wire == nullptr || !wire_is_known(&wire->base) || wire->count != wire->n_reasons ||
         wire->count > LIMIT_HEALTH_REASONS) {
         return false;
     }
     struct frame_health_reason *reasons = arena_alloc(arena, wire->n_reasons * sizeof *reasons);
-    if (reasons == NULL) {
+    if (reasons == nullptr) {
         return false;
     }
     for (size_t i = 0; i < wire->n_reasons; i++) {

@@ -6,16 +6,16 @@
 #include "codec/frame_wire.h"
 #include "codec/layouts.h"
 
-_Static_assert(OPERATION_APPLIED == (int)WIRE__OPERATION_STATUS__OPERATION_APPLIED, "number on the wire");
-_Static_assert(OPERATION_NO_LEADER == (int)WIRE__OPERATION_STATUS__OPERATION_NO_LEADER, "number on the wire");
-_Static_assert(OPERATION_NOT_READY == (int)WIRE__OPERATION_STATUS__OPERATION_NOT_READY, "number on the wire");
-_Static_assert(OPERATION_OVERLOADED == (int)WIRE__OPERATION_STATUS__OPERATION_OVERLOADED, "number on the wire");
-_Static_assert(OPERATION_UNKNOWN == (int)WIRE__OPERATION_STATUS__OPERATION_UNKNOWN, "number on the wire");
-_Static_assert(OPERATION_CANCELLED == (int)WIRE__OPERATION_STATUS__OPERATION_CANCELLED, "number on the wire");
-_Static_assert(OPERATION_FORBIDDEN == (int)WIRE__OPERATION_STATUS__OPERATION_FORBIDDEN, "number on the wire");
-_Static_assert(PERMIT_READ == (int)WIRE__PERMIT_ROLE__PERMIT_READ, "number on the wire");
-_Static_assert(PERMIT_LOCK == (int)WIRE__PERMIT_ROLE__PERMIT_LOCK, "number on the wire");
-_Static_assert(PERMIT_ADMIN == (int)WIRE__PERMIT_ROLE__PERMIT_ADMIN, "number on the wire");
+static_assert(OPERATION_APPLIED == (int)WIRE__OPERATION_STATUS__OPERATION_APPLIED, "number on the wire");
+static_assert(OPERATION_NO_LEADER == (int)WIRE__OPERATION_STATUS__OPERATION_NO_LEADER, "number on the wire");
+static_assert(OPERATION_NOT_READY == (int)WIRE__OPERATION_STATUS__OPERATION_NOT_READY, "number on the wire");
+static_assert(OPERATION_OVERLOADED == (int)WIRE__OPERATION_STATUS__OPERATION_OVERLOADED, "number on the wire");
+static_assert(OPERATION_UNKNOWN == (int)WIRE__OPERATION_STATUS__OPERATION_UNKNOWN, "number on the wire");
+static_assert(OPERATION_CANCELLED == (int)WIRE__OPERATION_STATUS__OPERATION_CANCELLED, "number on the wire");
+static_assert(OPERATION_FORBIDDEN == (int)WIRE__OPERATION_STATUS__OPERATION_FORBIDDEN, "number on the wire");
+static_assert(PERMIT_READ == (int)WIRE__PERMIT_ROLE__PERMIT_READ, "number on the wire");
+static_assert(PERMIT_LOCK == (int)WIRE__PERMIT_ROLE__PERMIT_LOCK, "number on the wire");
+static_assert(PERMIT_ADMIN == (int)WIRE__PERMIT_ROLE__PERMIT_ADMIN, "number on the wire");
 
 /* An upper bound for the fields that a frame has besides its items: the run id, the sequence number or index, and the
  * term. It is added to the size of every item, so that a frame is never longer than the sum of those sizes. */
@@ -36,8 +36,8 @@ static bool wait_is_valid(const struct frame_operation *operation)
  * Closes the writer in both cases. */
 static size_t part_finish(const ProtobufCMessage *part, struct wire_writer *writer, struct buffer *body)
 {
-    size_t size = body == NULL ? wire_size(part) : 0;
-    if (body != NULL) {
+    size_t size = body == nullptr ? wire_size(part) : 0;
+    if (body != nullptr) {
         wire_append(part, body);
     }
     wire_writer_close(writer);
@@ -84,8 +84,8 @@ static void permit_to_wire(const struct permit *permit, struct permit_wire *wire
  * arena is full. */
 static bool permit_from_wire(const Wire__Permit *wire, struct arena *arena, const struct permit **taken)
 {
-    *taken = NULL;
-    if (wire == NULL) {
+    *taken = nullptr;
+    if (wire == nullptr) {
         return true;
     }
     if (!wire_is_known(&wire->base) || wire->n_prefixes > LIMIT_TOKEN_PREFIXES) {
@@ -93,7 +93,7 @@ static bool permit_from_wire(const Wire__Permit *wire, struct arena *arena, cons
     }
     struct permit *permit = arena_alloc(arena, sizeof *permit);
     struct slice *prefixes = arena_alloc(arena, (wire->n_prefixes + 1) * sizeof *prefixes);
-    if (permit == NULL || prefixes == NULL) {
+    if (permit == nullptr || prefixes == nullptr) {
         return false;
     }
     for (size_t i = 0; i < wire->n_prefixes; i++) {
@@ -128,7 +128,7 @@ static size_t operation_pack(const struct frame_operation *operation, struct buf
     wire.wait_ms = operation->wait_ms;
     wire.command = &command;
     struct permit_wire permit;
-    if (operation->permit != NULL) {
+    if (operation->permit != nullptr) {
         permit_to_wire(operation->permit, &permit);
         wire.permit = &permit.permit;
     }
@@ -142,7 +142,7 @@ static size_t operation_pack(const struct frame_operation *operation, struct buf
 
 size_t frame_operation_size(const struct frame_operation *operation)
 {
-    return operation_pack(operation, NULL) + FRAME_OVERHEAD_BYTES;
+    return operation_pack(operation, nullptr) + FRAME_OVERHEAD_BYTES;
 }
 
 void frame_encode_operations(const struct frame *frame, struct buffer *body)
@@ -167,14 +167,14 @@ bool frame_decode_operations(struct slice body, struct arena *arena, struct fram
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__Operations *wire = wire__operations__unpack(&allocator, body.len, body.base);
     struct frame_operations *operations = &frame->operations;
-    if (wire == NULL || !wire_is_known(&wire->base) || !wire->has_run_id || !wire->has_sequence ||
+    if (wire == nullptr || !wire_is_known(&wire->base) || !wire->has_run_id || !wire->has_sequence ||
         !wire_take_fixed(wire->run_id, operations->run_id, sizeof operations->run_id)) {
         return false;
     }
     operations->sequence = wire->sequence;
     operations->term = wire->term;
     struct frame_operation *items = arena_alloc(arena, wire->n_operations * sizeof *items);
-    if (items == NULL) {
+    if (items == nullptr) {
         return false;
     }
     for (size_t i = 0; i < wire->n_operations; i++) {
@@ -225,8 +225,8 @@ static size_t operation_result_pack(const struct frame_operation_result *result,
 
 size_t frame_operation_result_size(const struct frame_operation_result *result)
 {
-    const struct outcome *shared = result->holders_of == 0 ? NULL : &result->outcome;
-    size_t size = operation_result_pack(result, shared, NULL);
+    const struct outcome *shared = result->holders_of == 0 ? nullptr : &result->outcome;
+    size_t size = operation_result_pack(result, shared, nullptr);
     size_t counted = result->status == OPERATION_APPLIED ? result->outcome.n_results * RENEWAL_COUNTED_BYTES : 0;
     return (size > counted ? size : counted) + FRAME_OVERHEAD_BYTES;
 }
@@ -237,7 +237,7 @@ size_t frame_operation_result_size(const struct frame_operation_result *result)
 static bool find_shared(const struct frame_operation_result *results, size_t i, const struct outcome **shared)
 {
     const struct frame_operation_result *result = &results[i];
-    *shared = NULL;
+    *shared = nullptr;
     if (result->holders_of == 0) {
         return true;
     }
@@ -271,7 +271,7 @@ static bool operation_result_from_wire(const Wire__OperationResult *wire, struct
                                        size_t i, struct arena *arena)
 {
     bool applied = wire->status == WIRE__OPERATION_STATUS__OPERATION_APPLIED;
-    if (!wire_is_known(&wire->base) || !status_is_valid((int)wire->status) || applied != (wire->outcome != NULL)) {
+    if (!wire_is_known(&wire->base) || !status_is_valid((int)wire->status) || applied != (wire->outcome != nullptr)) {
         return false;
     }
     struct frame_operation_result *result = &results[i];
@@ -292,13 +292,13 @@ bool frame_decode_outcomes(struct slice body, struct arena *arena, struct frame 
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__Outcomes *wire = wire__outcomes__unpack(&allocator, body.len, body.base);
     struct frame_outcomes *outcomes = &frame->outcomes;
-    if (wire == NULL || !wire_is_known(&wire->base) || !wire->has_run_id || !wire->has_index ||
+    if (wire == nullptr || !wire_is_known(&wire->base) || !wire->has_run_id || !wire->has_index ||
         !wire_take_fixed(wire->run_id, outcomes->run_id, sizeof outcomes->run_id)) {
         return false;
     }
     outcomes->index = wire->index;
     struct frame_operation_result *items = arena_alloc(arena, wire->n_results * sizeof *items);
-    if (items == NULL) {
+    if (items == nullptr) {
         return false;
     }
     for (size_t i = 0; i < wire->n_results; i++) {
@@ -330,7 +330,7 @@ bool frame_decode_cancel(struct slice body, struct arena *arena, struct frame *f
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__Cancel *wire = wire__cancel__unpack(&allocator, body.len, body.base);
     struct frame_cancel *cancel = &frame->cancel;
-    if (wire == NULL || !wire_is_known(&wire->base) || wire->n_numbers < 1 || wire->n_numbers > LIMIT_CANCELS ||
+    if (wire == nullptr || !wire_is_known(&wire->base) || wire->n_numbers < 1 || wire->n_numbers > LIMIT_CANCELS ||
         !wire_take_fixed(wire->run_id, cancel->run_id, sizeof cancel->run_id)) {
         return false;
     }
@@ -364,12 +364,12 @@ bool frame_decode_read_index(struct slice body, struct arena *arena, struct fram
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__ReadIndex *wire = wire__read_index__unpack(&allocator, body.len, body.base);
     struct frame_read_index *read_index = &frame->read_index;
-    if (wire == NULL || !wire_is_known(&wire->base) || wire->n_waiting_of > LIMIT_READ_COUNTS ||
+    if (wire == nullptr || !wire_is_known(&wire->base) || wire->n_waiting_of > LIMIT_READ_COUNTS ||
         !wire_take_fixed(wire->run_id, read_index->run_id, sizeof read_index->run_id)) {
         return false;
     }
     struct slice *waiting_of = arena_alloc(arena, wire->n_waiting_of * sizeof *waiting_of);
-    if (waiting_of == NULL) {
+    if (waiting_of == nullptr) {
         return false;
     }
     for (size_t i = 0; i < wire->n_waiting_of; i++) {
@@ -404,7 +404,7 @@ bool frame_decode_read_index_result(struct slice body, struct arena *arena, stru
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__ReadIndexResult *wire = wire__read_index_result__unpack(&allocator, body.len, body.base);
     struct frame_read_index_result *result = &frame->read_index_result;
-    if (wire == NULL || !wire_is_known(&wire->base) || !status_is_valid((int)wire->status) ||
+    if (wire == nullptr || !wire_is_known(&wire->base) || !status_is_valid((int)wire->status) ||
         wire->n_waiting > LIMIT_READ_COUNTS || !wire_take_fixed(wire->run_id, result->run_id, sizeof result->run_id)) {
         return false;
     }

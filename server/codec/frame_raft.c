@@ -31,7 +31,7 @@ bool frame_decode_request_vote(struct slice body, struct arena *arena, struct fr
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__RequestVote *wire = wire__request_vote__unpack(&allocator, body.len, body.base);
-    if (wire == NULL || !wire_is_known(&wire->base)) {
+    if (wire == nullptr || !wire_is_known(&wire->base)) {
         return false;
     }
     frame->request_vote = (struct frame_request_vote){
@@ -62,7 +62,7 @@ bool frame_decode_request_vote_result(struct slice body, struct arena *arena, st
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__RequestVoteResult *wire = wire__request_vote_result__unpack(&allocator, body.len, body.base);
-    if (wire == NULL || !wire_is_known(&wire->base)) {
+    if (wire == nullptr || !wire_is_known(&wire->base)) {
         return false;
     }
     frame->request_vote_result = (struct frame_request_vote_result){
@@ -89,7 +89,7 @@ bool frame_decode_timeout_now(struct slice body, struct arena *arena, struct fra
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__TimeoutNow *wire = wire__timeout_now__unpack(&allocator, body.len, body.base);
-    if (wire == NULL || !wire_is_known(&wire->base)) {
+    if (wire == nullptr || !wire_is_known(&wire->base)) {
         return false;
     }
     frame->timeout_now = (struct frame_timeout_now){
@@ -114,7 +114,7 @@ bool frame_decode_confirm(struct slice body, struct arena *arena, struct frame *
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__Confirm *wire = wire__confirm__unpack(&allocator, body.len, body.base);
-    if (wire == NULL || !wire_is_known(&wire->base)) {
+    if (wire == nullptr || !wire_is_known(&wire->base)) {
         return false;
     }
     frame->confirm =
@@ -141,7 +141,7 @@ bool frame_decode_watermark(struct slice body, struct arena *arena, struct frame
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__Watermark *wire = wire__watermark__unpack(&allocator, body.len, body.base);
-    if (wire == NULL || !wire_is_known(&wire->base)) {
+    if (wire == nullptr || !wire_is_known(&wire->base)) {
         return false;
     }
     frame->watermark = (struct frame_watermark){
@@ -247,11 +247,11 @@ bool frame_decode_append_entries(struct slice body, struct arena *arena, struct 
     }
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__AppendEntries *wire = wire__append_entries__unpack(&allocator, message.len, message.base);
-    if (wire == NULL || !wire_is_known(&wire->base) || wire->n_entries > LIMIT_APPEND_ENTRIES) {
+    if (wire == nullptr || !wire_is_known(&wire->base) || wire->n_entries > LIMIT_APPEND_ENTRIES) {
         return false;
     }
     struct frame_log_entry *entries = arena_alloc(arena, wire->n_entries * sizeof *entries);
-    if (entries == NULL || !append_entries_take(wire, payload, entries)) {
+    if (entries == nullptr || !append_entries_take(wire, payload, entries)) {
         return false;
     }
     frame->append_entries = (struct frame_append_entries){
@@ -282,7 +282,7 @@ bool frame_decode_append_entries_result(struct slice body, struct arena *arena, 
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__AppendEntriesResult *wire = wire__append_entries_result__unpack(&allocator, body.len, body.base);
-    if (wire == NULL || !wire_is_known(&wire->base)) {
+    if (wire == nullptr || !wire_is_known(&wire->base)) {
         return false;
     }
     frame->append_entries_result = (struct frame_append_entries_result){
@@ -325,7 +325,7 @@ bool frame_decode_install_snapshot(struct slice body, struct arena *arena, struc
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__InstallSnapshot *wire = wire__install_snapshot__unpack(&allocator, body.len, body.base);
-    if (wire == NULL || !wire_is_known(&wire->base)) {
+    if (wire == nullptr || !wire_is_known(&wire->base)) {
         return false;
     }
     frame->install_snapshot = (struct frame_install_snapshot){
@@ -363,7 +363,7 @@ bool frame_decode_snapshot_chunk(struct slice body, struct arena *arena, struct 
     }
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__SnapshotChunk *wire = wire__snapshot_chunk__unpack(&allocator, message.len, message.base);
-    if (wire == NULL || !wire_is_known(&wire->base)) {
+    if (wire == nullptr || !wire_is_known(&wire->base)) {
         return false;
     }
     frame->snapshot_chunk = (struct frame_snapshot_chunk){
@@ -391,7 +391,7 @@ bool frame_decode_snapshot_ack(struct slice body, struct arena *arena, struct fr
 {
     ProtobufCAllocator allocator = wire_allocator(arena);
     const Wire__SnapshotAck *wire = wire__snapshot_ack__unpack(&allocator, body.len, body.base);
-    if (wire == NULL || !wire_is_known(&wire->base)) {
+    if (wire == nullptr || !wire_is_known(&wire->base)) {
         return false;
     }
     frame->snapshot_ack = (struct frame_snapshot_ack){

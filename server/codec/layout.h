@@ -27,7 +27,7 @@ struct location {
     uint32_t size;
 };
 /* clang-format off */
-#define AT(type, name) {offsetof(struct type, name), sizeof(((struct type *)NULL)->name)}
+#define AT(type, name) {offsetof(struct type, name), sizeof(((struct type *)nullptr)->name)}
 /* clang-format on */
 
 /* The valid values of a field: the inclusive range of a number, or of a text's length in bytes. An unsigned number
@@ -70,7 +70,7 @@ struct layout {
     void (*to_wire)(const void *record, void *message);
     void (*from_wire)(struct wire_reader *reader, const void *message, void *record);
 };
-#define FIELDS(rows) .fields = (rows), .n_fields = sizeof(rows) / sizeof(rows)[0]
+#define FIELDS(rows) .fields = (rows), .n_fields = _Countof(rows)
 
 /* ---- encoding ---- */
 
@@ -125,18 +125,18 @@ enum error layout_decode(const struct layout *layout, const void *message, struc
 
 static inline bool number_keeps_rule(int64_t number, const struct rule *rule)
 {
-    return rule == NULL || (number >= rule->least && number <= rule->most);
+    return rule == nullptr || (number >= rule->least && number <= rule->most);
 }
 
 static inline bool text_keeps_rule(struct slice text, const struct rule *rule)
 {
-    return rule == NULL || (number_keeps_rule((int64_t)text.len, rule) && rule->has_syntax(text));
+    return rule == nullptr || (number_keeps_rule((int64_t)text.len, rule) && rule->has_syntax(text));
 }
 
 /* Returns the size in memory of one list item or nested struct. A list holds messages, texts or 64-bit numbers. */
 static inline size_t field_item_size(const struct field *field, const ProtobufCFieldDescriptor *proto)
 {
-    if (field->layout != NULL) {
+    if (field->layout != nullptr) {
         return field->layout->size;
     }
     return proto->type == PROTOBUF_C_TYPE_BYTES ? sizeof(struct slice) : sizeof(int64_t);
@@ -153,7 +153,7 @@ static inline size_t field_items(const struct field *field, const ProtobufCField
     }
     if (field->is_pointer) {
         memcpy(first, record + field->value.offset, sizeof *first);
-        if (*first == NULL) {
+        if (*first == nullptr) {
             return 0;
         }
     }

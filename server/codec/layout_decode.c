@@ -48,7 +48,7 @@ static void decode_items(struct wire_reader *reader, const struct field *field, 
     uint8_t *items = record + field->value.offset;
     if (field->is_pointer) {
         items = arena_alloc(reader->arena, n * size);
-        if (!reader_expect(reader, items != NULL, ERROR_INVALID)) {
+        if (!reader_expect(reader, items != nullptr, ERROR_INVALID)) {
             return;
         }
         memset(items, 0, n * size);
@@ -58,7 +58,7 @@ static void decode_items(struct wire_reader *reader, const struct field *field, 
         *(size_t *)(record + field->count.offset) = n;
     }
     for (size_t i = 0; i < n; i++) {
-        if (field->layout != NULL) {
+        if (field->layout != nullptr) {
             decode_message(reader, field->layout, load_pointer(from + i * sizeof(void *)), items + i * size);
         } else {
             reader_expect(reader, decode_value(field, proto->type, from + i * size, items + i * size), ERROR_INVALID);
@@ -71,7 +71,7 @@ static size_t count_values(const ProtobufCFieldDescriptor *proto, const uint8_t 
 {
     if (proto->label == PROTOBUF_C_LABEL_OPTIONAL) {
         return proto->type == PROTOBUF_C_TYPE_MESSAGE
-                   ? load_pointer(message + proto->offset) != NULL
+                   ? load_pointer(message + proto->offset) != nullptr
                    : *(const protobuf_c_boolean *)(message + proto->quantifier_offset) != 0;
     }
     return proto->label == PROTOBUF_C_LABEL_REPEATED ? *(const size_t *)(message + proto->quantifier_offset) : 1;
@@ -103,10 +103,10 @@ static void decode_message(struct wire_reader *reader, const struct layout *layo
             decode_field(reader, field, proto, (const uint8_t *)message + proto->offset, n, record);
         }
     }
-    if (layout->from_wire != NULL) {
+    if (layout->from_wire != nullptr) {
         layout->from_wire(reader, message, record);
     }
-    if (layout->is_valid != NULL && reader->error == ERROR_NONE) {
+    if (layout->is_valid != nullptr && reader->error == ERROR_NONE) {
         reader_expect(reader, layout->is_valid(record), ERROR_INVALID);
     }
 }

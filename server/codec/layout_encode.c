@@ -43,7 +43,7 @@ void wire_writer_narrow(struct wire_writer *writer, ProtobufCMessage *message, s
 static inline void encode_value(const struct field *field, ProtobufCType type, const void *from, void *to,
                                 struct wire_writer *writer)
 {
-    const struct rule *rule = writer->validates ? field->rule : NULL;
+    const struct rule *rule = writer->validates ? field->rule : nullptr;
     switch (type) {
     case PROTOBUF_C_TYPE_BYTES: {
         struct slice text = field->is_fixed ? (struct slice){from, field->value.size} : *(const struct slice *)from;
@@ -70,10 +70,10 @@ static void encode_list(const struct field *field, const ProtobufCFieldDescripto
                         size_t n, uint8_t *message, struct wire_writer *writer)
 {
     size_t size = field_item_size(field, proto);
-    size_t wire_item_size = field->layout != NULL ? sizeof(void *) : size;
+    size_t wire_item_size = field->layout != nullptr ? sizeof(void *) : size;
     uint8_t *list = writer_allocate(writer, n * wire_item_size);
     for (size_t i = 0; i < n; i++) {
-        if (field->layout != NULL) {
+        if (field->layout != nullptr) {
             void *nested = layout_encode(field->layout, items + i * size, writer);
             memcpy(list + i * wire_item_size, &nested, sizeof nested);
         } else {
@@ -146,8 +146,8 @@ void *layout_encode(const struct layout *layout, const void *record, struct wire
         }
     }
     wire_writer_narrow(writer, message, 0, (size_t)(written_end - layout->fields));
-    CHECK(!writer->validates || layout->is_valid == NULL || layout->is_valid(record));
-    if (layout->to_wire != NULL) {
+    CHECK(!writer->validates || layout->is_valid == nullptr || layout->is_valid(record));
+    if (layout->to_wire != nullptr) {
         layout->to_wire(record, message);
     }
     return message;

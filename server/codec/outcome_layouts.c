@@ -294,7 +294,7 @@ static const char *field_name_from_wire(struct wire_reader *reader, struct slice
 {
     if (!slice_is_present(name) ||
         !reader_expect(reader, printable_is_valid(name, OUTCOME_FIELD_BYTES), ERROR_INVALID)) {
-        return NULL;
+        return nullptr;
     }
     struct slice copy = arena_copy(reader->arena, name);
     reader_expect(reader, slice_is_present(copy), ERROR_INVALID);
@@ -355,7 +355,7 @@ static void head_from_wire(struct wire_reader *reader, const void *message, void
     const Wire__Outcome *wire = message;
     struct outcome *outcome = record;
     outcome->code = code_from_wire(reader, wire->code);
-    if (wire->notes != NULL && wire->notes->has_obstacle) {
+    if (wire->notes != nullptr && wire->notes->has_obstacle) {
         reader_expect(reader, released_code_resolve(&outcome->code, (enum obstacle)wire->notes->obstacle),
                       ERROR_INVALID);
     }
@@ -402,12 +402,12 @@ const struct layout outcome_layout = {&wire__outcome__descriptor, sizeof(struct 
 Wire__Outcome *outcome_to_wire(const struct outcome *outcome, const struct outcome *shared, struct wire_writer *writer)
 {
     CHECK(writer->validates && outcome_is_valid(outcome, shared));
-    if (shared == NULL && !outcome_has_blocker(outcome->code) && !outcome->has_ack) {
+    if (shared == nullptr && !outcome_has_blocker(outcome->code) && !outcome->has_ack) {
         return layout_encode(&outcome_layout, outcome, writer);
     }
     struct outcome sent = *outcome;
     sent.has_freeze = released_freeze(outcome, &sent.freeze);
-    if (shared != NULL) {
+    if (shared != nullptr) {
         sent.n_holders = 0;
     }
     return layout_encode(&outcome_layout, &sent, writer);
@@ -423,7 +423,7 @@ enum error outcome_from_wire(const Wire__Outcome *wire, const struct outcome *sh
     if (outcome_has_blocker(outcome->code)) {
         released_freeze_to_blocker(outcome);
     }
-    if (shared != NULL && outcome->n_holders == 0) {
+    if (shared != nullptr && outcome->n_holders == 0) {
         outcome->holders = shared->holders;
         outcome->n_holders = shared->n_holders;
     }

@@ -21,7 +21,7 @@ static bool holders_are_valid(const struct outcome *outcome, const struct outcom
     if (outcome->n_holders > LIMIT_SLOTS || (outcome->code == OUTCOME_LOCK_HELD && outcome->n_holders == 0)) {
         return false;
     }
-    if (shared != NULL) {
+    if (shared != nullptr) {
         return outcome->n_holders > 0 && outcome->holders == shared->holders && outcome->n_holders == shared->n_holders;
     }
     for (size_t i = 0; i < outcome->n_holders; i++) {
@@ -58,7 +58,7 @@ static bool terms_are_valid(const struct outcome *outcome)
     case OUTCOME_GROUP_FULL:
         return outcome->has_group && outcome->n_holders <= LIMIT_GROUP_HOLDERS;
     case OUTCOME_TIMETABLE_OUTDATED:
-        return outcome->timetable != NULL;
+        return outcome->timetable != nullptr;
     case OUTCOME_UNKNOWN_GROUP:
     case OUTCOME_GROUP_IN_USE:
         return outcome->has_group;
@@ -71,8 +71,8 @@ static bool terms_are_valid(const struct outcome *outcome)
  * must have neither `is_newly_revoked` nor `is_newly_freed`. */
 static bool head_is_valid(const struct outcome *outcome)
 {
-    if ((outcome->code == OUTCOME_INVALID_FIELD && outcome->field == NULL) ||
-        (outcome->field != NULL && !printable_is_valid(slice_of(outcome->field), OUTCOME_FIELD_BYTES))) {
+    if ((outcome->code == OUTCOME_INVALID_FIELD && outcome->field == nullptr) ||
+        (outcome->field != nullptr && !printable_is_valid(slice_of(outcome->field), OUTCOME_FIELD_BYTES))) {
         return false;
     }
     return !outcome->has_run || !run_has_news(&outcome->run);
@@ -84,11 +84,11 @@ static bool result_is_valid(const struct outcome *result)
 {
     if (result->repeated || result->has_policy || result->has_group || result->has_freeze || result->has_member ||
         result->has_ack || result->n_runs > 0 || result->n_holders > 1 || result->n_results > 0 ||
-        result->remaining_ms != 0 || !notes_are_empty(result) || result->timetable != NULL ||
-        result->is_timetable_gone || result->firing != NULL || result->n_affected != 0 || result->cover != COVER_NONE) {
+        result->remaining_ms != 0 || !notes_are_empty(result) || result->timetable != nullptr ||
+        result->is_timetable_gone || result->firing != nullptr || result->n_affected != 0 || result->cover != COVER_NONE) {
         return false;
     }
-    return head_is_valid(result) && terms_are_valid(result) && holders_are_valid(result, NULL) &&
+    return head_is_valid(result) && terms_are_valid(result) && holders_are_valid(result, nullptr) &&
            (!result->has_grant || !slice_is_present(result->grant.metadata));
 }
 

@@ -45,7 +45,7 @@ SAME_NUMBER(FIRING_REASON_REBOOTING, WIRE__FIRING_REASON__REASON_REBOOTING);
 
 static bool policy_is_valid(const void *policy)
 {
-    return policy_field_out_of_range(policy) == NULL;
+    return policy_field_out_of_range(policy) == nullptr;
 }
 
 static const struct field policy_fields[] = {
@@ -282,6 +282,6 @@ const struct layout firing_layout = {&wire__firing__descriptor, sizeof(struct fi
 bool stored_timetable_is_valid(const struct timetable_definition *definition, struct slice unplanned_occurrence,
                                struct slice unplanned_holder)
 {
-    return timetable_field_out_of_range(definition) == NULL &&
+    return timetable_field_out_of_range(definition) == nullptr &&
            slice_is_present(unplanned_occurrence) == slice_is_present(unplanned_holder);
 }

@@ -33,7 +33,7 @@ struct snapshot_decoder {
 struct snapshot_decoder *snapshot_decoder_open(struct lock_table *table)
 {
     struct snapshot_decoder *decoder = calloc(1, sizeof *decoder);
-    CHECK(decoder != NULL);
+    CHECK(decoder != nullptr);
     decoder->table = table;
     arena_init(&decoder->arena, SNAPSHOT_ARENA_BYTES);
     return decoder;
@@ -41,7 +41,7 @@ struct snapshot_decoder *snapshot_decoder_open(struct lock_table *table)
 
 void snapshot_decoder_close(struct snapshot_decoder *decoder)
 {
-    if (decoder != NULL) {
+    if (decoder != nullptr) {
         arena_close(&decoder->arena);
         free(decoder);
     }
@@ -131,11 +131,11 @@ static enum error decode_table(struct snapshot_decoder *decoder, const Wire__Tab
     decoder->parts[PART_FREEZES].announced = wire->freezes;
     decoder->parts[PART_FLEET].announced = wire->fleet_items;
     decoder->parts[PART_SCHEDULES].announced = wire->schedules;
-    enum error error = wire->change == NULL ? ERROR_NONE : change_from_wire(wire->change, &image.change);
-    if (error == ERROR_NONE && wire->downtime != NULL) {
+    enum error error = wire->change == nullptr ? ERROR_NONE : change_from_wire(wire->change, &image.change);
+    if (error == ERROR_NONE && wire->downtime != nullptr) {
         error = decode_image(decoder, &downtime_layout, wire->downtime, &image.downtime);
     }
-    if (error == ERROR_NONE && wire->lost_periods != NULL) {
+    if (error == ERROR_NONE && wire->lost_periods != nullptr) {
         error = decode_image(decoder, &lost_periods_layout, wire->lost_periods, &image.lost_periods);
     }
     if (error == ERROR_VERSION) {
@@ -242,7 +242,7 @@ static bool chunk_is_in_order(const struct snapshot_decoder *decoder, const Wire
         n_kinds += count_items(wire, kind) > 0;
         is_due = is_due && (n_kinds > 0 || part_is_whole(&decoder->parts[kind]));
     }
-    return is_first ? wire->table != NULL && n_kinds == 0 : wire->table == NULL && n_kinds == 1 && is_due;
+    return is_first ? wire->table != nullptr && n_kinds == 0 : wire->table == nullptr && n_kinds == 1 && is_due;
 }
 
 static enum error decode_items(struct snapshot_decoder *decoder, const Wire__Snapshot *wire, struct error_text *text)
@@ -274,7 +274,7 @@ static enum error decode_chunk(struct snapshot_decoder *decoder, struct slice ch
     arena_clear(&decoder->arena);
     ProtobufCAllocator allocator = wire_allocator(&decoder->arena);
     const Wire__Snapshot *wire = wire__snapshot__unpack(&allocator, chunk.len, chunk.base);
-    if (wire == NULL) {
+    if (wire == nullptr) {
         return error_set(text, ERROR_CORRUPT, "a chunk of the snapshot is malformed");
     }
     bool first = !decoder->begun;

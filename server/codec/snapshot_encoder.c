@@ -34,7 +34,7 @@ struct snapshot_encoder {
 struct snapshot_encoder *snapshot_encoder_open(struct lock_table_snapshot *snapshot)
 {
     struct snapshot_encoder *encoder = calloc(1, sizeof *encoder);
-    CHECK(encoder != NULL);
+    CHECK(encoder != nullptr);
     encoder->snapshot = snapshot;
     wire_writer_init(&encoder->writer, false);
     buffer_init(&encoder->item);
@@ -43,7 +43,7 @@ struct snapshot_encoder *snapshot_encoder_open(struct lock_table_snapshot *snaps
 
 void snapshot_encoder_close(struct snapshot_encoder *encoder)
 {
-    if (encoder != NULL) {
+    if (encoder != nullptr) {
         wire_writer_close(&encoder->writer);
         buffer_close(&encoder->item);
         free(encoder);

@@ -136,7 +136,7 @@ static const struct layout agent_report_layout = {&wire__agent_report__descripto
 static bool agent_image_is_valid(const void *image)
 {
     const struct agent_report report = agent_report_of(image);
-    return agent_report_field_out_of_range(&report) == NULL;
+    return agent_report_field_out_of_range(&report) == nullptr;
 }
 
 static const struct field agent_image_fields[] = {

@@ -14,7 +14,7 @@
 
 /* Asserts that a C enumerator has the same number as its protobuf counterpart, so that a cast can convert between
  * them. */
-#define SAME_NUMBER(value, wire) _Static_assert((value) == (int)(wire), "number on the wire")
+#define SAME_NUMBER(value, wire) static_assert((value) == (int)(wire), "number on the wire")
 
 /* Returns an allocator that makes protobuf-c unpack into `arena`, up to the arena's limit. Its `free` does nothing: the
  * memory is released with the arena. */
@@ -42,7 +42,7 @@ static inline ProtobufCBinaryData wire_fixed(const uint8_t *bytes, size_t len)
 /* Converts a `bytes` field that is present to a slice. The slice is never absent, even if the field is empty. */
 static inline struct slice wire_slice(ProtobufCBinaryData bytes)
 {
-    return (struct slice){.base = bytes.data == NULL ? (const uint8_t *)"" : bytes.data, .len = bytes.len};
+    return (struct slice){.base = bytes.data == nullptr ? (const uint8_t *)"" : bytes.data, .len = bytes.len};
 }
 static inline struct slice wire_optional(protobuf_c_boolean has, ProtobufCBinaryData bytes)
 {

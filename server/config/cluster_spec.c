@@ -23,7 +23,7 @@ static bool host_name_is_valid(struct slice host)
         return false;
     }
     for (size_t i = 0; i < host.len; i++) {
-        if (!ascii_is_alphanumeric(host.base[i]) && (host.base[i] == 0 || strchr(".-_", host.base[i]) == NULL)) {
+        if (!ascii_is_alphanumeric(host.base[i]) && (host.base[i] == 0 || strchr(".-_", host.base[i]) == nullptr)) {
             return false;
         }
     }
@@ -53,8 +53,8 @@ static bool slice_cut(struct slice *rest, char separator, struct slice *part)
     if (!slice_is_present(*rest)) {
         return false;
     }
-    const uint8_t *end = rest->len == 0 ? NULL : memchr(rest->base, separator, rest->len);
-    if (end == NULL) {
+    const uint8_t *end = rest->len == 0 ? nullptr : memchr(rest->base, separator, rest->len);
+    if (end == nullptr) {
         *part = *rest;
         *rest = (struct slice){0};
         return true;
@@ -89,7 +89,7 @@ static bool host_cut(struct slice text, char host[LIMIT_NAME_BYTES + 1], struct 
         (void)slice_cut(&rest, ':', &name);
         *ports = rest;
     }
-    if (name.len > LIMIT_NAME_BYTES || (name.len > 0 && memchr(name.base, 0, name.len) != NULL)) {
+    if (name.len > LIMIT_NAME_BYTES || (name.len > 0 && memchr(name.base, 0, name.len) != nullptr)) {
         return false;
     }
     if (name.len > 0) {
@@ -114,7 +114,7 @@ enum error spec_address_parse(const char *text, struct address *address, struct 
 
 void spec_address_print(const char *host, uint16_t port, struct address_text *text)
 {
-    bool brackets = strchr(host, ':') != NULL;
+    bool brackets = strchr(host, ':') != nullptr;
     (void)snprintf(text->text, sizeof text->text, "%s%s%s:%u", brackets ? "[" : "", host, brackets ? "]" : "", port);
 }
 
@@ -236,7 +236,7 @@ const struct replica_member *spec_find(const struct spec *spec, const char *name
             return &spec->members[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool spec_member_equal(const struct replica_member *a, const struct replica_member *b)

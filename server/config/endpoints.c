@@ -14,8 +14,8 @@ static enum error check_protection(const struct options *options, const struct s
         return ERROR_NONE;
     }
     struct address_text shown;
-    bool peers_prove = options->cluster_key_len > 0 || options->tls_ca != NULL;
-    size_t n_first = spec != NULL ? spec->n_members : 0;
+    bool peers_prove = options->cluster_key_len > 0 || options->tls_ca != nullptr;
+    size_t n_first = spec != nullptr ? spec->n_members : 0;
     for (size_t i = 0; i < n_first + options->moved.n_members && !peers_prove; i++) {
         const struct replica_member *member = i < n_first ? &spec->members[i] : &options->moved.members[i - n_first];
         if (strcmp(member->name, options->node) != 0 && !host_is_loopback(member->host)) {
@@ -33,7 +33,7 @@ static enum error check_protection(const struct options *options, const struct s
             "--insecure if the network is trusted",
             shown.text);
     }
-    if (!host_is_loopback(endpoints->http.host) && options->tokens_file == NULL) {
+    if (!host_is_loopback(endpoints->http.host) && options->tokens_file == nullptr) {
         spec_address_print(endpoints->http.host, endpoints->http.port, &shown);
         return error_set(error, ERROR_INVALID,
                          "other hosts could reach the HTTP port (%s): give --tokens FILE, or --insecure if the network "
@@ -57,7 +57,7 @@ enum error options_check_join(const struct options *options, const struct replic
     if (!host_is_loopback(self->host)) {
         return ERROR_NONE;
     }
-    for (const char *urls = options->join; urls != NULL; urls = strchr(urls, ',')) {
+    for (const char *urls = options->join; urls != nullptr; urls = strchr(urls, ',')) {
         urls += *urls == ',';
         char host[LIMIT_ADDRESS_BYTES + 1];
         url_host(urls, host);
@@ -74,19 +74,19 @@ enum error options_check_join(const struct options *options, const struct replic
 enum error options_resolve(const struct options *options, const struct spec *spec, struct endpoints *endpoints,
                            struct error_text *error)
 {
-    const struct replica_member *own = spec == NULL ? NULL : spec_find(spec, options->node);
-    if (spec != NULL && own == NULL) {
+    const struct replica_member *own = spec == nullptr ? nullptr : spec_find(spec, options->node);
+    if (spec != nullptr && own == nullptr) {
         return error_set(error, ERROR_INVALID, "--cluster has no node named %s: give --node one of its names",
                          options->node);
     }
     const struct replica_member *moved = spec_find(&options->moved, options->node);
-    own = moved != NULL ? moved : own;
-    const char *host = own == NULL ? "127.0.0.1" : host_is_loopback(own->host) ? own->host : "";
+    own = moved != nullptr ? moved : own;
+    const char *host = own == nullptr ? "127.0.0.1" : host_is_loopback(own->host) ? own->host : "";
     *endpoints = (struct endpoints){0};
     (void)snprintf(endpoints->http.host, sizeof endpoints->http.host, "%s", host);
     (void)snprintf(endpoints->raft.host, sizeof endpoints->raft.host, "%s", host);
-    endpoints->http.port = own == NULL ? SPEC_HTTP_PORT : own->http_port;
-    endpoints->raft.port = own == NULL ? SPEC_RAFT_PORT : own->raft_port;
+    endpoints->http.port = own == nullptr ? SPEC_HTTP_PORT : own->http_port;
+    endpoints->raft.port = own == nullptr ? SPEC_RAFT_PORT : own->raft_port;
     if (options->has_http) {
         endpoints->http = options->http;
     }
@@ -95,7 +95,7 @@ enum error options_resolve(const struct options *options, const struct spec *spe
     }
     if (options->has_advertise_http) {
         spec_address_print(options->advertise_http.host, options->advertise_http.port, &endpoints->advertise_http);
-    } else if (own != NULL) {
+    } else if (own != nullptr) {
         spec_address_print(own->host, own->http_port, &endpoints->advertise_http);
     } else {
         char name[LIMIT_NAME_BYTES + 1] = "localhost";

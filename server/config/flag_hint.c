@@ -41,12 +41,12 @@ static const char *synonym_advice(const char *typed)
 {
     char spaced[FLAG_NAME_BYTES + 2];
     (void)snprintf(spaced, sizeof spaced, " %s ", typed);
-    for (size_t i = 0; i < sizeof synonyms / sizeof synonyms[0]; i++) {
-        if (strstr(synonyms[i].words, spaced) != NULL) {
+    for (size_t i = 0; i < _Countof(synonyms); i++) {
+        if (strstr(synonyms[i].words, spaced) != nullptr) {
             return synonyms[i].advice;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Whether `typed` is a part of `name` that starts at one of its words, or is `name` with a typing error. */
@@ -54,7 +54,7 @@ static bool is_similar(const char *typed, const char *name)
 {
     size_t len = strlen(typed);
     const char *part = strstr(name, typed);
-    if (len >= 3 && part != NULL && (part == name || part[-1] == '-')) {
+    if (len >= 3 && part != nullptr && (part == name || part[-1] == '-')) {
         return true;
     }
     /* One wrong letter costs 2. Two swapped letters cost 3, and keep the length. */
@@ -64,11 +64,11 @@ static bool is_similar(const char *typed, const char *name)
 
 static const char *flag_nearest(const char *typed)
 {
-    const char *nearest = is_similar(typed, "help") ? "help" : NULL;
+    const char *nearest = is_similar(typed, "help") ? "help" : nullptr;
     for (int i = -1; i < flag_count; i++) {
         const char *name = i < 0 ? "version" : flag_table[i].name;
         if (is_similar(typed, name) &&
-            (nearest == NULL || edit_cost(slice_of(typed), name) < edit_cost(slice_of(typed), nearest))) {
+            (nearest == nullptr || edit_cost(slice_of(typed), name) < edit_cost(slice_of(typed), nearest))) {
             nearest = name;
         }
     }
@@ -81,9 +81,9 @@ void flag_hint(struct slice typed, char hint[FLAG_HINT_BYTES])
     (void)snprintf(text, sizeof text, "%.*s", (int)typed.len, (const char *)typed.base);
     const char *advice = synonym_advice(text);
     const char *nearest = flag_nearest(text);
-    if (advice != NULL) {
+    if (advice != nullptr) {
         (void)snprintf(hint, FLAG_HINT_BYTES, ": %s", advice);
-    } else if (nearest != NULL) {
+    } else if (nearest != nullptr) {
         (void)snprintf(hint, FLAG_HINT_BYTES, ": did you mean --%s?", nearest);
     } else {
         (void)snprintf(hint, FLAG_HINT_BYTES, ".");

@@ -84,10 +84,10 @@ static enum error set_moved(struct options *options, const char *value, const ch
 /* Validates and stores a comma-separated list of members' URLs. */
 static enum error set_urls(const char **urls, const char *value, const char *from, struct error_text *error)
 {
-    for (const char *url = value; url != NULL; url = strchr(url, ',')) {
+    for (const char *url = value; url != nullptr; url = strchr(url, ',')) {
         url += *url == ',';
         size_t scheme = strncmp(url, "https://", 8) == 0 ? 8 : strncmp(url, "http://", 7) == 0 ? 7 : 0;
-        if (memchr(url, '@', strcspn(url, ",")) != NULL) {
+        if (memchr(url, '@', strcspn(url, ",")) != nullptr) {
             return error_set(error, ERROR_INVALID, "%s: URLs are logged: pass the secret with --join-token-file", from);
         }
         if (scheme == 0 || url[scheme] == 0 || url[scheme] == ',' || strcspn(url, ",") > LIMIT_ADDRESS_BYTES) {
@@ -215,7 +215,7 @@ static enum error set_tls_ca(struct options *options, const char *value, const c
 static enum error set_switch(bool *is_on, const char *value, const char *from, struct error_text *error)
 {
     static const char *const words[] = {"0", "1", "false", "true", "no", "yes", "off", "on"};
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+    for (size_t i = 0; i < _Countof(words); i++) {
         if (strcasecmp(value, words[i]) == 0) {
             *is_on = i % 2 == 1;
             return ERROR_NONE;
@@ -256,10 +256,10 @@ struct milliseconds_range {
 static enum error set_milliseconds(const char *value, const char *from, struct milliseconds_range range,
                                    unsigned *number, struct error_text *error)
 {
-    char *end = NULL;
+    char *end = nullptr;
     errno = 0;
     unsigned long parsed = isdigit((unsigned char)value[0]) ? strtoul(value, &end, 10) : 0;
-    if (end == NULL || *end != 0 || errno != 0 || parsed < range.least || parsed > range.most) {
+    if (end == nullptr || *end != 0 || errno != 0 || parsed < range.least || parsed > range.most) {
         return error_set(error, ERROR_INVALID, "%s: \"%.100s\" is not a number of milliseconds from %u to %u", from,
                          value, range.least, range.most);
     }
@@ -331,10 +331,10 @@ static enum error set_log_format(struct options *options, const char *value, con
 static enum error set_state_hash_every(struct options *options, const char *value, const char *from,
                                        struct error_text *error)
 {
-    char *end = NULL;
+    char *end = nullptr;
     errno = 0;
     unsigned long long parsed = isdigit((unsigned char)value[0]) ? strtoull(value, &end, 10) : 0;
-    if (end == NULL || *end != 0 || errno != 0 || parsed > LIMIT_NUMBER_MAX) {
+    if (end == nullptr || *end != 0 || errno != 0 || parsed > LIMIT_NUMBER_MAX) {
         return error_set(error, ERROR_INVALID, "%s: \"%.100s\" is not a number of log entries (0: never)", from, value);
     }
     options->state_hash_every = parsed;
@@ -385,10 +385,10 @@ const struct flag flag_table[] = {
      "CA of all node certificates (PEM); enables mutual TLS (mTLS) between nodes;\n"
      "each certificate must list its node's name or host; reloaded on change",
      set_tls_ca},
-    {"insecure", NULL, "off", "allow non-loopback addresses without authentication", set_insecure},
+    {"insecure", nullptr, "off", "allow non-loopback addresses without authentication", set_insecure},
     {"allow-host", "NAME,NAME", "none",
      "host names that browsers may use for this node, in addition to IP addresses\nand node names", set_allow_host},
-    {"fleetlock", NULL, "off",
+    {"fleetlock", nullptr, "off",
      "coordinate reboots with the FleetLock protocol, which has no authentication:\n"
      "any client can acquire or release any reboot lock (docs/reference/http.md)",
      set_fleetlock},
@@ -399,7 +399,7 @@ const struct flag flag_table[] = {
      set_commit_timeout},
     {"request-timeout", "MS", "10000", "drop a request that is not fully received within this time",
      set_request_timeout},
-    {"http-compat", NULL, "off", "use only documented calls of libmicrohttpd, as with an untested version",
+    {"http-compat", nullptr, "off", "use only documented calls of libmicrohttpd, as with an untested version",
      set_http_compat},
     {"disk-io", "auto|aio|pool", "auto", "how the write-ahead log is written: kernel AIO or a thread pool",
      set_disk_io},
@@ -410,7 +410,7 @@ const struct flag flag_table[] = {
     {"log-level", "LEVEL", "info", "error, warning, info or debug; logs go to standard error", set_log_level},
     {"log-format", "text|json", "text", "format of log lines", set_log_format},
 };
-const int flag_count = sizeof flag_table / sizeof flag_table[0];
+const int flag_count = _Countof(flag_table);
 
 /* ---- names ---- */
 

@@ -33,8 +33,8 @@ static void print_flag(FILE *out, const struct flag *flag)
 {
     char variable[FLAG_NAME_BYTES];
     flag_variable(flag->name, variable);
-    (void)fprintf(out, "  --%s%s%s\n", flag->name, flag->argument == NULL ? "" : " ",
-                  flag->argument == NULL ? "" : flag->argument);
+    (void)fprintf(out, "  --%s%s%s\n", flag->name, flag->argument == nullptr ? "" : " ",
+                  flag->argument == nullptr ? "" : flag->argument);
     print_indented(out, flag->help);
     char defaults[256];
     (void)snprintf(defaults, sizeof defaults, "default: %s; environment: %s", flag->standard, variable);
@@ -88,7 +88,7 @@ static const struct flag *flag_find(struct slice name)
             return &flag_table[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static enum options_verdict argument_refuse(const char *argument, struct slice name, struct error_text *error)
@@ -116,8 +116,8 @@ static struct argument argument_split(const char *text)
     if (strncmp(text, "--", 2) == 0 && text[2] != 0) {
         const char *equals = strchr(text, '=');
         argument.name = slice_of(text + 2);
-        argument.name.len = equals == NULL ? argument.name.len : (size_t)(equals - text - 2);
-        argument.value = equals == NULL ? NULL : equals + 1;
+        argument.name.len = equals == nullptr ? argument.name.len : (size_t)(equals - text - 2);
+        argument.value = equals == nullptr ? nullptr : equals + 1;
     } else if (text[0] == '-' && text[1] != 0) {
         /* A flag with one dash is rejected, but its name is used to suggest the right flag. */
         argument.name = slice_of(text + 1);
@@ -128,7 +128,7 @@ static struct argument argument_split(const char *text)
 
 static bool flag_takes_path(const struct flag *flag)
 {
-    return flag->argument != NULL && (strcmp(flag->argument, "FILE") == 0 || strcmp(flag->argument, "DIR") == 0);
+    return flag->argument != nullptr && (strcmp(flag->argument, "FILE") == 0 || strcmp(flag->argument, "DIR") == 0);
 }
 
 /* Rejects a path with a control character. The path is never corrected instead, because the corrected path could name a
@@ -164,7 +164,7 @@ static enum options_verdict set_flag(struct options *options, const struct flag 
 {
     char from[FLAG_NAME_BYTES];
     (void)snprintf(from, sizeof from, "--%s", flag->name);
-    if (value == NULL) {
+    if (value == nullptr) {
         (void)error_set(error, ERROR_INVALID, "%s needs a value: %s %s", from, from, flag->argument);
         return OPTIONS_WRONG;
     }
@@ -182,18 +182,18 @@ static enum options_verdict read_arguments(struct options *options, int argc, ch
         if (strcmp(argv[i], "--version") == 0) {
             return OPTIONS_VERSION;
         }
-        const struct flag *flag = strncmp(argv[i], "--", 2) == 0 ? flag_find(argument.name) : NULL;
-        if (flag == NULL) {
+        const struct flag *flag = strncmp(argv[i], "--", 2) == 0 ? flag_find(argument.name) : nullptr;
+        if (flag == nullptr) {
             return argument_refuse(argv[i], argument.name, error);
         }
         const char *value = argument.value;
-        if (flag->argument == NULL && value != NULL) {
+        if (flag->argument == nullptr && value != nullptr) {
             (void)error_set(error, ERROR_INVALID, "--%s takes no value", flag->name);
             return OPTIONS_WRONG;
         }
-        if (flag->argument == NULL) {
+        if (flag->argument == nullptr) {
             value = "1";
-        } else if (value == NULL && i + 1 < argc) {
+        } else if (value == nullptr && i + 1 < argc) {
             value = argv[++i];
         }
         given[flag - flag_table] = true;
@@ -212,7 +212,7 @@ static const char *variable_find(char *(*environment)(const char *name), const c
     char marked[sizeof TEXT_BOM + FLAG_NAME_BYTES];
     (void)snprintf(marked, sizeof marked, TEXT_BOM "%s", name);
     const char *value = environment(marked);
-    return value != NULL ? value : environment(name);
+    return value != nullptr ? value : environment(name);
 }
 
 /* Returns a copy of `value` without a byte order mark, surrounding blanks, and the quotes that `docker run --env-file`
@@ -237,10 +237,10 @@ static enum error set_variable(struct options *options, const struct flag *flag,
     }
     /* A path is not trimmed if it exists as given. Nor is it trimmed if it has a tab, CR or LF, so that check_path
      * rejects it. */
-    if (flag_takes_path(flag) && (access(value, F_OK) == 0 || strpbrk(value, "\t\r\n") != NULL)) {
+    if (flag_takes_path(flag) && (access(value, F_OK) == 0 || strpbrk(value, "\t\r\n") != nullptr)) {
         return set_value(options, flag, value, name, error);
     }
-    if (strstr(trimmed, " #") != NULL) {
+    if (strstr(trimmed, " #") != nullptr) {
         return error_set(error, ERROR_INVALID, "%s: the value has \" #\": put a comment on a line of its own", name);
     }
     return set_value(options, flag, trimmed, name, error);
@@ -252,8 +252,8 @@ static enum options_verdict read_environment(struct options *options, char *(*en
     for (int i = 0; i < flag_count; i++) {
         char name[FLAG_NAME_BYTES];
         flag_variable(flag_table[i].name, name);
-        const char *value = given[i] ? NULL : variable_find(environment, name);
-        if (value != NULL && set_variable(options, &flag_table[i], value, name, error) != ERROR_NONE) {
+        const char *value = given[i] ? nullptr : variable_find(environment, name);
+        if (value != nullptr && set_variable(options, &flag_table[i], value, name, error) != ERROR_NONE) {
             return OPTIONS_WRONG;
         }
     }
@@ -279,11 +279,11 @@ static enum options_verdict check_together(struct options *options, struct error
                         "--cluster-key-also requires --cluster-key-file, the key that this node uses");
         return OPTIONS_WRONG;
     }
-    if ((options->tls_cert == NULL) != (options->tls_key == NULL)) {
+    if ((options->tls_cert == nullptr) != (options->tls_key == nullptr)) {
         (void)error_set(error, ERROR_INVALID, "--tls-cert and --tls-key require each other: give both, or neither");
         return OPTIONS_WRONG;
     }
-    if (options->tls_ca != NULL && options->tls_cert == NULL) {
+    if (options->tls_ca != nullptr && options->tls_cert == nullptr) {
         (void)error_set(error, ERROR_INVALID,
                         "--tls-ca needs --tls-cert and --tls-key, which this node presents to its peers");
         return OPTIONS_WRONG;

@@ -28,11 +28,11 @@ static bool query_selects(const struct action_query *query, const struct action_
 const struct action_image *lock_table_next_action(const struct lock_table *table, struct action_query *query)
 {
     struct ordered_cursor at = actions_seek_after(table, query->after);
-    for (const struct table_action *action; (action = actions_next(&at)) != NULL;) {
+    for (const struct table_action *action; (action = actions_next(&at)) != nullptr;) {
         if (query_selects(query, &action->image)) {
             query->after = action->image.number;
             return &action->image;
         }
     }
-    return NULL;
+    return nullptr;
 }

@@ -20,7 +20,7 @@ uint64_t capacity_used_permille(const struct lock_table *table, enum capacity ca
 static bool command_declares(const struct command *command)
 {
     return command->kind == COMMAND_PUT_TIMETABLE ||
-           (command->kind == COMMAND_ACQUIRE && command->acquire.declaration != NULL);
+           (command->kind == COMMAND_ACQUIRE && command->acquire.declaration != nullptr);
 }
 
 static bool command_adds_schedule(const struct command *command)
@@ -53,12 +53,12 @@ const char *capacity_find_reached(const struct lock_table *table, const struct c
         const char *name;
         bool is_needed;
     } limits[CAPACITIES] = {
-        [CAPACITY_NAMES] = {"names", command_adds_schedule(command) && table_find(table, schedule_id) == NULL},
+        [CAPACITY_NAMES] = {"names", command_adds_schedule(command) && table_find(table, schedule_id) == nullptr},
         [CAPACITY_TIMETABLES] = {"timetables",
-                                 command_declares(command) && table_find_timetable(table, schedule_id) == NULL},
+                                 command_declares(command) && table_find_timetable(table, schedule_id) == nullptr},
         [CAPACITY_STATE] = {"state", !command_uses_reserve(command)},
     };
-    const char *fullest = NULL;
+    const char *fullest = nullptr;
     uint64_t most = CAPACITY_FULL_PERMILLE - 1;
     for (enum capacity capacity = 0; capacity < CAPACITIES; capacity++) {
         uint64_t used = capacity_used_permille(table, capacity);

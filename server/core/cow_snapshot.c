@@ -53,7 +53,7 @@ bool lock_table_snapshot_next(struct lock_table_snapshot *snapshot, struct sched
         uint32_t slot = snapshot->next_slot++;
         const struct schedule *schedule =
             snapshot->chunks[slot / TABLE_CHUNK_SLOTS]->schedules[slot % TABLE_CHUNK_SLOTS];
-        if (schedule != NULL) {
+        if (schedule != nullptr) {
             schedule_unpack(schedule, &snapshot->draft);
             ledger_unpack_all(&snapshot->draft);
             *image = snapshot->draft.image;

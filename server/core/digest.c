@@ -317,13 +317,13 @@ static void add_presence(struct buffer *bytes, const struct schedule_image *imag
         add_number(bytes, timetable->info.expected_every_ms);
         add_number(bytes, (uint64_t)timetable->expected_wall_ms);
     }
-    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
+    for (size_t i = 0; i < _Countof(numbers); i++) {
         if (numbers[i] != 0) {
             add_number(bytes, i);
             add_number(bytes, numbers[i]);
         }
     }
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         if (slice_is_present(texts[i])) {
             add_number(bytes, sizeof numbers + i);
             add_slice(bytes, texts[i]);
@@ -334,7 +334,7 @@ static void add_presence(struct buffer *bytes, const struct schedule_image *imag
 static void add_rolling(struct buffer *bytes, const struct rolling_image *rolling)
 {
     const struct slice *texts[] = ROLLING_TEXTS(rolling);
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         add_slice(bytes, *texts[i]);
     }
     add_number(bytes, rolling->constraints.pause_ms);
@@ -564,7 +564,7 @@ struct digest128 lock_table_digest(struct lock_table *table)
         fleet_visit(table, chain_fleet_item, &bytes);
     }
     struct table_cursor at;
-    for (struct table_handle *handle = table_first(table, &at); handle != NULL; handle = table_next(&at)) {
+    for (struct table_handle *handle = table_first(table, &at); handle != nullptr; handle = table_next(&at)) {
         schedule_unpack(table_schedule(table, handle), &table->draft);
         ledger_unpack_all(&table->draft);
         add_schedule(&bytes, table, &table->draft.image);

@@ -38,26 +38,26 @@ static bool host_is_idle(const struct lock_table *table, const struct host_view 
     }
     struct table_cursor locks;
     table_seek_held_by(table, host->name, slice_of(""), &locks);
-    return table_next(&locks) == NULL && pool_first(table, pool_of(POOL_HOST, host->name), 0) == NULL;
+    return table_next(&locks) == nullptr && pool_first(table, pool_of(POOL_HOST, host->name), 0) == nullptr;
 }
 
 static bool hosts_next(const struct lock_table *table, struct host_cursor *at, struct host_view *view)
 {
-    if (at->agent == NULL && at->drain == NULL) {
+    if (at->agent == nullptr && at->drain == nullptr) {
         return false;
     }
     view->is_drained =
-        at->agent == NULL || (at->drain != NULL && slice_compare(at->drain->image.host, at->agent->image.host) <= 0);
+        at->agent == nullptr || (at->drain != nullptr && slice_compare(at->drain->image.host, at->agent->image.host) <= 0);
     view->name = view->is_drained ? at->drain->image.host : at->agent->image.host;
     view->drain = view->is_drained ? drain_view_of(table, at->drain) : (struct freeze_view){0};
     if (view->is_drained) {
         at->drain = drains_next(&at->drains);
     }
     const struct pool_mark *reboot = pool_first(table, pool_of(POOL_HOST_REBOOT, view->name), 0);
-    view->phase = reboot != NULL ? reboot->entry->phase : PHASE_NONE;
-    view->phase_wall_ms = reboot != NULL ? reboot->entry->phase_wall_ms : 0;
+    view->phase = reboot != nullptr ? reboot->entry->phase : PHASE_NONE;
+    view->phase_wall_ms = reboot != nullptr ? reboot->entry->phase_wall_ms : 0;
     view->n_agents = 0;
-    for (; at->agent != NULL && slice_equal(at->agent->image.host, view->name); at->agent = agents_next(&at->agents)) {
+    for (; at->agent != nullptr && slice_equal(at->agent->image.host, view->name); at->agent = agents_next(&at->agents)) {
         CHECK(view->n_agents < LIMIT_HOST_AGENTS);
         view->agents[view->n_agents++] = (struct agent_view){.image = &at->agent->image, .jobs = at->agent->list};
     }
@@ -86,7 +86,7 @@ void lock_table_visit_hosts(const struct lock_table *table, struct slice after,
 struct slice lock_table_host_awaiting_majority(const struct lock_table *table)
 {
     const struct pool_mark *mark = pools_first_from(table, pool_of(POOL_HOST_MAJORITY, slice_of("")), false);
-    return mark != NULL ? mark->entry->host : slice_of(NULL);
+    return mark != nullptr ? mark->entry->host : slice_of(nullptr);
 }
 
 size_t lock_table_job_agents(const struct lock_table *table, struct slice schedule_id, size_t max,
@@ -94,8 +94,8 @@ size_t lock_table_job_agents(const struct lock_table *table, struct slice schedu
 {
     size_t n = 0;
     struct listing_cursor at = job_lists_seek(table, schedule_id);
-    for (const struct job_list *list; n < max && (list = job_lists_next(&at)) != NULL;) {
-        for (struct chain_link *link = list->agents.first; n < max && link != NULL; link = link->next) {
+    for (const struct job_list *list; n < max && (list = job_lists_next(&at)) != nullptr;) {
+        for (struct chain_link *link = list->agents.first; n < max && link != nullptr; link = link->next) {
             agents[n++] = (struct agent_view){.image = &OWNER_OF(link, struct table_agent, link)->image, .jobs = list};
         }
     }
@@ -112,7 +112,7 @@ bool lock_table_next_triggered_job(struct lock_table *table, const struct job_li
         struct table_cursor at;
         table_seek_timetables(table, job_list_at(list, position), true, &at);
         const struct table_handle *handle = table_next(&at);
-        if (handle == NULL) {
+        if (handle == nullptr) {
             return false;
         }
         const struct slice id = schedule_id(table_schedule(table, handle));

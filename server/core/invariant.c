@@ -34,12 +34,12 @@ static void check_slots(const struct lock_table *table)
     for (uint32_t slot = 0; slot < table->n_slots; slot++) {
         const struct table_handle *handle = table_handle(table, slot);
         CHECK(handle->slot == slot);
-        used += table_schedule(table, handle) != NULL ? 1 : 0;
+        used += table_schedule(table, handle) != nullptr ? 1 : 0;
     }
     CHECK(used == table->n_schedules);
     uint64_t unused = 0;
     for (uint32_t slot = table->free_slot; slot != TABLE_NO_SLOT; slot = table_handle(table, slot)->next_free) {
-        CHECK(table_schedule_at(table, slot) == NULL && ++unused <= table->n_slots);
+        CHECK(table_schedule_at(table, slot) == nullptr && ++unused <= table->n_slots);
     }
     CHECK(used + unused == table->n_slots);
 }
@@ -47,13 +47,13 @@ static void check_slots(const struct lock_table *table)
 void lock_table_check(const struct lock_table *table)
 {
     struct schedule_draft *draft = malloc(sizeof *draft);
-    CHECK(draft != NULL);
+    CHECK(draft != nullptr);
     struct lock_table_counts sums = {0};
     uint64_t n_forgetting = 0;
     uint64_t n_due = 0;
     struct slice before = {0};
     struct table_cursor at;
-    for (struct table_handle *handle = table_first(table, &at); handle != NULL; handle = table_next(&at)) {
+    for (struct table_handle *handle = table_first(table, &at); handle != nullptr; handle = table_next(&at)) {
         schedule_unpack(table_schedule(table, handle), draft);
         ledger_unpack_all(draft);
         CHECK(schedule_image_is_sound(&draft->image, &table->numbers) && groups_are_there(table, &draft->image));

@@ -89,7 +89,7 @@ static bool grant_is_sound(const struct schedule_image *image, const struct gran
                            const struct table_image *numbers)
 {
     const struct run_image *run = schedule_image_find_run(image, grant->token);
-    if (run == NULL || run->outcome != (grant->is_revoking ? RUN_REVOKED : RUN_RUNNING) ||
+    if (run == nullptr || run->outcome != (grant->is_revoking ? RUN_REVOKED : RUN_RUNNING) ||
         run->granted_ms != grant->granted_ms) {
         return false;
     }
@@ -142,7 +142,7 @@ static bool report_is_sound(const struct run_image *run)
         run->outcome == RUN_FAILED || run->late_outcome == RUN_FAILED || (run->outcome == RUN_EXPIRED && is_unverified);
     return (!run->is_unconfirmed || may_be_unconfirmed) && (!run->is_named || slice_is_present(run->occurrence)) &&
            (run->outcome != RUN_RUNNING || run_report_is_empty(&run->report)) &&
-           run_report_field_out_of_range(&run->report, has_failed) == NULL;
+           run_report_field_out_of_range(&run->report, has_failed) == nullptr;
 }
 
 /* A revoked run has both an actor and a reason, or neither if the state had no room for them. */
@@ -231,7 +231,7 @@ static bool occurrence_is_sound(const struct schedule_image *image, const struct
         return false;
     }
     const struct run_image *newest = schedule_image_find_run(image, occurrence->run_token);
-    bool given_back = newest == NULL || (has_firings(numbers) ? !run_counts(newest) : newest->outcome == RUN_ABANDONED);
+    bool given_back = newest == nullptr || (has_firings(numbers) ? !run_counts(newest) : newest->outcome == RUN_ABANDONED);
     return occurrence->attempts > 0 || (given_back && !occurrence->succeeded);
 }
 
@@ -312,7 +312,7 @@ static bool policy_is_sound(const struct schedule_image *image, const struct tab
     if (!image->has_policy) {
         return true;
     }
-    return policy_field_out_of_range(policy) == NULL && image->policy.created_ms <= numbers->now_ms &&
+    return policy_field_out_of_range(policy) == nullptr && image->policy.created_ms <= numbers->now_ms &&
            is_absent_or_within(policy->group, LIMIT_NAME_BYTES);
 }
 
@@ -400,7 +400,7 @@ enum error lock_table_load_table(struct lock_table *table, const struct table_im
 enum error lock_table_load_group(struct lock_table *table, const struct group_image *image)
 {
     if (!group_image_is_sound(image) || table->groups.by_name.count >= LIMIT_GROUPS ||
-        groups_find(table, image->name) != NULL) {
+        groups_find(table, image->name) != nullptr) {
         return ERROR_CORRUPT;
     }
     groups_add(table, image);
@@ -410,7 +410,7 @@ enum error lock_table_load_group(struct lock_table *table, const struct group_im
 enum error lock_table_load_freeze(struct lock_table *table, const struct freeze_image *image)
 {
     if (!freeze_image_is_sound(image, &table->numbers) || table->freezes.by_scope.count >= LIMIT_FREEZES ||
-        freezes_find(table, image->scope) != NULL) {
+        freezes_find(table, image->scope) != nullptr) {
         return ERROR_CORRUPT;
     }
     freezes_put(table, image);

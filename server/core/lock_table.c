@@ -32,7 +32,7 @@
 struct lock_table *lock_table_open(void)
 {
     struct lock_table *table = calloc(1, sizeof *table);
-    CHECK(table != NULL);
+    CHECK(table != nullptr);
     table->numbers.next_token = 1;
     table->numbers.next_member_id = 1;
     table->numbers.rules_version = RULES_VERSION_FIRST;
@@ -40,7 +40,7 @@ struct lock_table *lock_table_open(void)
     table->epoch = 1;
     /* Allocated in advance, because so large an allocation could stall an apply. */
     table->batch = malloc(sizeof *table->batch);
-    CHECK(table->batch != NULL);
+    CHECK(table->batch != nullptr);
     index_open(table);
     groups_open(table);
     freezes_open(table);
@@ -55,7 +55,7 @@ struct lock_table *lock_table_open(void)
 
 void lock_table_close(struct lock_table *table)
 {
-    if (table == NULL) {
+    if (table == nullptr) {
         return;
     }
     CHECK(!table->has_snapshot);
@@ -104,7 +104,7 @@ static void end_grant(struct lock_table *table, struct schedule_draft *draft, ui
 {
     struct grant_image *grant = draft_find_grant(draft, token);
     struct run_image *run = draft_find_run(draft, token);
-    CHECK(grant != NULL && run != NULL);
+    CHECK(grant != nullptr && run != nullptr);
     bool lapses = !grant->is_revoking && run->is_unconfirmed;
     /* A grant with "release": false is meant to expire, so its expiry is no failure. The exception is a job that has
      * become a rolling job since the grant, because there an expiry may mean that the host is dead. */

@@ -16,7 +16,7 @@ size_t lock_table_list_planned_pauses(const struct lock_table *table, const stru
     size_t n = 0;
     *more = false;
     struct ordered_cursor at = ordered_first(&table->fleet.pauses_by_due);
-    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != NULL;) {
+    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != nullptr;) {
         if (!query_selects(query, pause) || !permit_meets(permit, pause->scope)) {
             continue;
         }
@@ -35,7 +35,7 @@ size_t lock_table_list_begun_pauses(const struct lock_table *table, struct slice
     size_t n = 0;
     struct ordered_cursor at = ordered_seek(&table->fleet.pauses, &(struct planned_pause){.scope = scope});
     for (const struct planned_pause *pause; n < LIMIT_JOB_PLANNED_PAUSES &&
-                                            (pause = planned_pauses_next(&at)) != NULL &&
+                                            (pause = planned_pauses_next(&at)) != nullptr &&
                                             slice_equal(pause->scope, scope);) {
         if (pause->has_begun) {
             pauses[n++] = pause;

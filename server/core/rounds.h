@@ -27,7 +27,7 @@ static inline void name_copy_set(struct name_copy *copy, struct slice name)
 
 static inline struct slice name_copy_get(const struct name_copy *copy) /* absent if it is empty */
 {
-    return (struct slice){.base = copy->len > 0 ? copy->bytes : NULL, .len = copy->len};
+    return (struct slice){.base = copy->len > 0 ? copy->bytes : nullptr, .len = copy->len};
 }
 
 /* A position in a walk over a job's schedules: each JOB@HOST, and then plain JOB. Set `job`, and zero the rest. */

@@ -47,13 +47,13 @@ struct cron_cache {
 struct cron_cache *cron_cache_open(void)
 {
     struct cron_cache *cache = calloc(1, sizeof *cache);
-    CHECK(cache != NULL);
+    CHECK(cache != nullptr);
     return cache;
 }
 
 static struct cached_zone *oldest_zone(const struct cron_cache *cache)
 {
-    return cache->by_age.first == NULL ? NULL : OWNER_OF(cache->by_age.first, struct cached_zone, by_age);
+    return cache->by_age.first == nullptr ? nullptr : OWNER_OF(cache->by_age.first, struct cached_zone, by_age);
 }
 
 static void zone_free(struct cron_cache *cache, struct cached_zone *cached)
@@ -65,10 +65,10 @@ static void zone_free(struct cron_cache *cache, struct cached_zone *cached)
 
 void cron_cache_close(struct cron_cache *cache)
 {
-    if (cache == NULL) {
+    if (cache == nullptr) {
         return;
     }
-    for (struct cached_zone *cached; (cached = oldest_zone(cache)) != NULL;) {
+    for (struct cached_zone *cached; (cached = oldest_zone(cache)) != nullptr;) {
         zone_free(cache, cached);
     }
     hashed_close(&cache->by_name);
@@ -84,9 +84,9 @@ struct cron_cache_counts cron_cache_count(const struct cron_cache *cache)
 
 const struct timetable *cron_cache_expression(struct cron_cache *cache, struct slice text, char *why, size_t why_size)
 {
-    if (text.len == 0 || text.len > LIMIT_CRON_BYTES || memchr(text.base, 0, text.len) != NULL) {
+    if (text.len == 0 || text.len > LIMIT_CRON_BYTES || memchr(text.base, 0, text.len) != nullptr) {
         (void)snprintf(why, why_size, "an expression is 1 to %u bytes of text", LIMIT_CRON_BYTES);
-        return NULL;
+        return nullptr;
     }
     struct cached_expression *cached = &cache->expressions[checksum_64(text.base, text.len) % EXPRESSIONS];
     if (cached->len != text.len || memcmp(cached->text, text.base, text.len) != 0) {
@@ -95,7 +95,7 @@ const struct timetable *cron_cache_expression(struct cron_cache *cache, struct s
         char no_zone[ZONE_NAME_BYTES];
         cached->len = timetable_parse(cached->text, &cached->timetable, no_zone, why, why_size) ? text.len : 0;
     }
-    return cached->len != 0 ? &cached->timetable : NULL;
+    return cached->len != 0 ? &cached->timetable : nullptr;
 }
 
 /* ---- zones ---- */
@@ -127,7 +127,7 @@ static void zone_read(struct cron_cache *cache, struct cached_zone *cached, int6
 {
     struct zone zone;
     char why[CRON_WHY_BYTES];
-    bool is_first = cached->by_age.chain == NULL;
+    bool is_first = cached->by_age.chain == nullptr;
     cache->counts.zone_reads++;
     if (zone_make(&zone, cached->name, now_s, why, sizeof why)) {
         cache->counts.zone_changes += !is_first && !(cached->exists && has_same_rules(&cached->zone, &zone));
@@ -148,13 +148,13 @@ static bool is_due(const struct cached_zone *cached, int64_t now_s)
 
 static struct cached_zone *zone_find(const struct cron_cache *cache, struct slice name, uint64_t hash)
 {
-    for (struct hashed_link *link = hashed_first(&cache->by_name, hash); link != NULL; link = hashed_next(link)) {
+    for (struct hashed_link *link = hashed_first(&cache->by_name, hash); link != nullptr; link = hashed_next(link)) {
         struct cached_zone *cached = OWNER_OF(link, struct cached_zone, by_name);
         if (slice_equal(slice_of(cached->name), name)) {
             return cached;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static struct cached_zone *zone_add(struct cron_cache *cache, struct slice name, uint64_t hash)
@@ -163,7 +163,7 @@ static struct cached_zone *zone_add(struct cron_cache *cache, struct slice name,
         zone_free(cache, oldest_zone(cache));
     }
     struct cached_zone *cached = calloc(1, sizeof *cached);
-    CHECK(cached != NULL);
+    CHECK(cached != nullptr);
     memcpy(cached->name, name.base, name.len);
     hashed_put(&cache->by_name, &cached->by_name, hash);
     return cached;
@@ -172,20 +172,20 @@ static struct cached_zone *zone_add(struct cron_cache *cache, struct slice name,
 const struct zone *cron_cache_zone(struct cron_cache *cache, struct slice name, int64_t now_s, char *why,
                                    size_t why_size)
 {
-    if (name.len == 0 || name.len >= ZONE_NAME_BYTES || memchr(name.base, 0, name.len) != NULL) {
+    if (name.len == 0 || name.len >= ZONE_NAME_BYTES || memchr(name.base, 0, name.len) != nullptr) {
         (void)snprintf(why, why_size, "a time zone has a name of 1 to %d bytes, such as Europe/Berlin",
                        ZONE_NAME_BYTES - 1);
-        return NULL;
+        return nullptr;
     }
     uint64_t hash = checksum_64(name.base, name.len);
     struct cached_zone *cached = zone_find(cache, name, hash);
-    if (cached == NULL || is_due(cached, now_s)) {
-        cached = cached != NULL ? cached : zone_add(cache, name, hash);
+    if (cached == nullptr || is_due(cached, now_s)) {
+        cached = cached != nullptr ? cached : zone_add(cache, name, hash);
         zone_read(cache, cached, now_s);
     }
     if (!cached->exists) {
         (void)snprintf(why, why_size, "%s", cached->why);
-        return NULL;
+        return nullptr;
     }
     return &cached->zone;
 }
@@ -193,7 +193,7 @@ const struct zone *cron_cache_zone(struct cron_cache *cache, struct slice name, 
 void cron_cache_refresh(struct cron_cache *cache, int64_t now_s)
 {
     struct cached_zone *cached = oldest_zone(cache);
-    if (cached != NULL && llabs(now_s - cached->read_s) >= ZONE_LIFE_S) {
+    if (cached != nullptr && llabs(now_s - cached->read_s) >= ZONE_LIFE_S) {
         zone_read(cache, cached, now_s);
     }
 }

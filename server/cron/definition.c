@@ -9,8 +9,8 @@
 
 #define EVERY_MAX_MS (366u * UINT64_C(86400000))
 
-_Static_assert(CRON_ZONE_BYTES + 1 == ZONE_NAME_BYTES, "the longest name of a zone");
-_Static_assert(LIMIT_CRON_BYTES + 1 == TIMETABLE_TEXT_BYTES, "the longest cron text");
+static_assert(CRON_ZONE_BYTES + 1 == ZONE_NAME_BYTES, "the longest name of a zone");
+static_assert(LIMIT_CRON_BYTES + 1 == TIMETABLE_TEXT_BYTES, "the longest cron text");
 
 static bool refuse(struct cron_problem *problem, const char *field, const char *format, ...) PRINTF_LIKE(3, 4);
 
@@ -30,8 +30,8 @@ static bool load_zone(struct cron_cache *cache, struct slice name, int64_t now_m
 {
     *zone = cron_cache_zone(cache, name, now_ms / 1000, problem->why, sizeof problem->why);
     problem->field = "timezone";
-    problem->is_unknown_zone = *zone == NULL;
-    return *zone != NULL;
+    problem->is_unknown_zone = *zone == nullptr;
+    return *zone != nullptr;
 }
 
 bool cron_definition_load(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms,
@@ -42,7 +42,7 @@ bool cron_definition_load(struct cron_cache *cache, const struct cron_definition
         return true;
     }
     const struct timetable *parsed = cron_cache_expression(cache, definition->cron, problem->why, sizeof problem->why);
-    if (parsed == NULL) {
+    if (parsed == nullptr) {
         problem->field = "cron";
         problem->is_unknown_zone = false;
         return false;
@@ -62,7 +62,7 @@ static bool collapse_blanks(struct slice text, char *collapsed, size_t size)
     bool needs_blank = false;
     for (size_t i = 0; i < text.len; i++) {
         char c = (char)text.base[i];
-        if (c != 0 && strchr(CRON_BLANKS, c) != NULL) {
+        if (c != 0 && strchr(CRON_BLANKS, c) != nullptr) {
             needs_blank = len > 0;
             continue;
         }

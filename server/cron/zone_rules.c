@@ -21,7 +21,7 @@ static uint64_t digest_add(uint64_t digest, int64_t from_s, int64_t offset_s)
 
 uint64_t zone_rules_digest(const struct zone *zone, int64_t from_s)
 {
-    if (zone == NULL) {
+    if (zone == nullptr) {
         return 0;
     }
     int64_t until_s = from_s + COVERED_S;

@@ -13,7 +13,7 @@ enum {
     TURN_LOOKS = 8192,           /* events examined in one fanout_turn for catching up, and as many for a round */
     REST_MAX_MS = 100,
 };
-_Static_assert(LIMIT_STREAM_BYTES / 2 + 2 * LIMIT_EVENT_PORTION_BYTES <= LIMIT_STREAM_BYTES,
+static_assert(LIMIT_STREAM_BYTES / 2 + 2 * LIMIT_EVENT_PORTION_BYTES <= LIMIT_STREAM_BYTES,
                "one that has room for a portion isn't cut by it");
 
 static bool subscriber_has_room(const struct subscriber *subscriber)
@@ -28,7 +28,7 @@ static bool subscriber_has_room(const struct subscriber *subscriber)
 static uint32_t types_wanted(const struct subscribers *subscribers)
 {
     uint32_t types = 0;
-    for (const struct subscriber *subscriber = TAILQ_FIRST(&subscribers->live); subscriber != NULL;
+    for (const struct subscriber *subscriber = TAILQ_FIRST(&subscribers->live); subscriber != nullptr;
          subscriber = TAILQ_NEXT(subscriber, entry)) {
         types |= subscriber->filter.types;
     }
@@ -62,13 +62,13 @@ static void end_overtaken(struct subscribers *subscribers)
     if (subscribers->told < first) {
         subscribers->told = first;
     }
-    for (struct subscriber *subscriber = TAILQ_FIRST(&subscribers->live); subscriber != NULL;
+    for (struct subscriber *subscriber = TAILQ_FIRST(&subscribers->live); subscriber != nullptr;
          subscriber = TAILQ_NEXT(subscriber, entry)) {
         if (subscriber->place < first) {
             subscriber_end(subscriber);
         }
     }
-    for (struct subscriber *subscriber = TAILQ_FIRST(&subscribers->behind); subscriber != NULL;
+    for (struct subscriber *subscriber = TAILQ_FIRST(&subscribers->behind); subscriber != nullptr;
          subscriber = TAILQ_NEXT(subscriber, entry)) {
         if (subscriber->place < first) {
             subscriber_end(subscriber);
@@ -84,11 +84,11 @@ static void tell_reset(struct subscribers *subscribers)
     struct subscriber *subscriber;
     subscribers->is_skipped = false;
     subscribers->told = event_ring_first(subscribers->ring);
-    while ((subscriber = TAILQ_FIRST(&subscribers->behind)) != NULL) {
+    while ((subscriber = TAILQ_FIRST(&subscribers->behind)) != nullptr) {
         subscriber_remove(subscriber);
         subscriber_insert(subscriber, true);
     }
-    for (subscriber = TAILQ_FIRST(&subscribers->live); subscriber != NULL; subscriber = TAILQ_NEXT(subscriber, entry)) {
+    for (subscriber = TAILQ_FIRST(&subscribers->live); subscriber != nullptr; subscriber = TAILQ_NEXT(subscriber, entry)) {
         subscriber->place = subscribers->told;
         subscriber_write_reset(subscriber);
     }
@@ -163,7 +163,7 @@ static void round_go_on(struct subscribers *subscribers)
 {
     for (size_t i = 0; i < LIMIT_EVENT_TURN_READERS; i++) {
         struct subscriber *subscriber = TAILQ_FIRST(&subscribers->live);
-        if (subscriber == NULL || subscriber->round == subscribers->round) {
+        if (subscriber == nullptr || subscriber->round == subscribers->round) {
             round_end(subscribers);
             return;
         }

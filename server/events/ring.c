@@ -42,7 +42,7 @@ enum { BLOCK_ROOM_BYTES = BLOCK_BYTES - sizeof(struct block) };
 struct event_ring *event_ring_open(void)
 {
     struct event_ring *ring = calloc(1, sizeof *ring);
-    CHECK(ring != NULL);
+    CHECK(ring != nullptr);
     return ring;
 }
 
@@ -198,10 +198,10 @@ static void drop_oldest_block(struct event_ring *ring)
 {
     struct block *block = ring->oldest;
     ring->oldest = block->next;
-    if (ring->oldest == NULL) {
-        ring->newest_block = NULL;
+    if (ring->oldest == nullptr) {
+        ring->newest_block = nullptr;
     }
-    if (ring->spare == NULL) {
+    if (ring->spare == nullptr) {
         ring->spare = block;
         return;
     }
@@ -220,20 +220,20 @@ static void drop_oldest(struct event_ring *ring)
 
 static void add_block(struct event_ring *ring)
 {
-    while (ring->spare == NULL && ring->n_blocks == BLOCKS) {
+    while (ring->spare == nullptr && ring->n_blocks == BLOCKS) {
         drop_oldest(ring);
     }
     struct block *block = ring->spare;
-    ring->spare = NULL;
-    if (block == NULL) {
+    ring->spare = nullptr;
+    if (block == nullptr) {
         block = malloc(BLOCK_BYTES);
-        CHECK(block != NULL);
+        CHECK(block != nullptr);
         ring->n_blocks++;
     }
-    block->next = NULL;
+    block->next = nullptr;
     block->used = 0;
     block->n_records = 0;
-    if (ring->newest_block == NULL) {
+    if (ring->newest_block == nullptr) {
         ring->oldest = block;
     } else {
         ring->newest_block->next = block;
@@ -244,7 +244,7 @@ static void add_block(struct event_ring *ring)
 static uint8_t *reserve(struct event_ring *ring, size_t size)
 {
     CHECK(size <= BLOCK_ROOM_BYTES); /* a record with the longest strings has only a few KiB */
-    if (ring->newest_block == NULL || BLOCK_ROOM_BYTES - ring->newest_block->used < size) {
+    if (ring->newest_block == nullptr || BLOCK_ROOM_BYTES - ring->newest_block->used < size) {
         add_block(ring);
     }
     struct block *block = ring->newest_block;

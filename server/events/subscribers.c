@@ -16,7 +16,7 @@ static void comment_timer_fired(void *arg);
 struct subscribers *subscribers_open(const struct subscribers_options *options)
 {
     struct subscribers *subscribers = calloc(1, sizeof *subscribers);
-    CHECK(subscribers != NULL);
+    CHECK(subscribers != nullptr);
     subscribers->options = *options;
     subscribers->ring = event_ring_open();
     subscribers->turn = (struct post){.run = fanout_turn, .data = subscribers};
@@ -191,7 +191,7 @@ static bool subscribers_can_tell_all(const struct subscribers *subscribers)
 
 void subscribers_leader(struct subscribers *subscribers, const char *leader, uint64_t term)
 {
-    const char *name = leader == NULL ? "" : leader;
+    const char *name = leader == nullptr ? "" : leader;
     bool is_same = strcmp(name, subscribers->leader) == 0 && (name[0] == 0 || term == subscribers->leader_term);
     if (is_same) {
         return;
@@ -232,7 +232,7 @@ static void subscriber_closed(void *arg)
     struct subscribers *subscribers = subscriber->subscribers;
     subscriber_remove(subscriber);
     subscribers->n--;
-    if (subscriber->token != NULL) {
+    if (subscriber->token != nullptr) {
         subscriber->token->n_streams--;
     }
     token_let_go(subscriber->token);
@@ -278,12 +278,12 @@ void subscribers_add(struct subscribers *subscribers, const struct subscriber_be
 {
     CHECK(subscribers->n < LIMIT_EVENT_READERS);
     struct subscriber *subscriber = calloc(1, sizeof *subscriber);
-    CHECK(subscriber != NULL);
+    CHECK(subscriber != nullptr);
     subscribers->generation = begin->generation;
     subscriber->subscribers = subscribers;
     subscriber->exchange = begin->exchange;
     subscriber->token = token_use(begin->token);
-    if (subscriber->token != NULL) {
+    if (subscriber->token != nullptr) {
         subscriber->token->n_streams++;
     }
     event_filter_set(&subscriber->filter, begin->wanted, token_permit(begin->token));
@@ -304,9 +304,9 @@ void subscribers_add(struct subscribers *subscribers, const struct subscriber_be
 
 static void list_end(struct subscriber_list *list, bool strangers_only)
 {
-    for (struct subscriber *subscriber = TAILQ_FIRST(list); subscriber != NULL;
+    for (struct subscriber *subscriber = TAILQ_FIRST(list); subscriber != nullptr;
          subscriber = TAILQ_NEXT(subscriber, entry)) {
-        if (!strangers_only || subscriber->token == NULL || !subscriber->token->is_current) {
+        if (!strangers_only || subscriber->token == nullptr || !subscriber->token->is_current) {
             subscriber_end(subscriber);
         }
     }

@@ -79,7 +79,7 @@ static bool server_make_room(struct http_server *server, size_t most)
     return reserve_evict(server, queued < most ? queued : most) > 0;
 }
 
-_Static_assert(LIMIT_HTTP_GREETINGS <= LIMIT_HTTP_ACCEPTS, "struct arrivals holds either");
+static_assert(LIMIT_HTTP_GREETINGS <= LIMIT_HTTP_ACCEPTS, "struct arrivals holds either");
 
 /* The connections that one iteration has accepted. */
 struct arrivals {
@@ -93,7 +93,7 @@ struct arrivals {
  * limited number at a time. With TLS, the kernel holds silent clients back instead. */
 static void server_welcome(const struct http_server *server, const struct arrivals *arrivals)
 {
-    bool is_crowd = server->certificate == NULL && server->n_connections > LIMIT_HTTP_ACCEPTS;
+    bool is_crowd = server->certificate == nullptr && server->n_connections > LIMIT_HTTP_ACCEPTS;
     struct pollfd polled[LIMIT_HTTP_ACCEPTS] = {{0}};
     for (size_t i = 0; i < arrivals->n; i++) {
         polled[i] = (struct pollfd){.fd = arrivals->list[i]->fd, .events = POLLIN};
@@ -112,7 +112,7 @@ static void server_welcome(const struct http_server *server, const struct arriva
  * descriptors or memory have run out. */
 static bool server_accept_one(struct http_server *server, struct arrivals *arrivals)
 {
-    int fd = accept4(server->listen_fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    int fd = accept4(server->listen_fd, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (fd >= 0) {
         arrivals->list[arrivals->n++] = connection_new(server, fd);
         return true;
@@ -170,7 +170,7 @@ void server_accept(struct http_server *server)
         server->accept_suspended = false;
         server->acceptable = true;
     }
-    const unsigned most = server->certificate == NULL ? LIMIT_HTTP_ACCEPTS : LIMIT_HTTP_GREETINGS;
+    const unsigned most = server->certificate == nullptr ? LIMIT_HTTP_ACCEPTS : LIMIT_HTTP_GREETINGS;
     struct arrivals arrivals;
     arrivals.n = 0;
     for (unsigned i = 0; server->acceptable && !server->accept_suspended && i < most; i++) {

@@ -28,7 +28,7 @@ void exchange_tell_not(struct exchange *exchange)
 void server_tell(struct http_server *server, size_t n)
 {
     struct exchange *exchange;
-    while (n > 0 && (exchange = TAILQ_FIRST(&server->calls)) != NULL) {
+    while (n > 0 && (exchange = TAILQ_FIRST(&server->calls)) != nullptr) {
         enum exchange_call call = exchange->call;
         exchange_tell_not(exchange);
         if (call == EXCHANGE_CALL_GONE) {
@@ -38,7 +38,7 @@ void server_tell(struct http_server *server, size_t n)
         }
         n--;
     }
-    if (!TAILQ_EMPTY(&server->calls) && server->closed == NULL) {
+    if (!TAILQ_EMPTY(&server->calls) && server->closed == nullptr) {
         server_wake(server);
     }
 }

@@ -24,7 +24,7 @@ struct certificate {
 
 void certificate_release(struct certificate *certificate)
 {
-    if (certificate == NULL || --certificate->n_references > 0) {
+    if (certificate == nullptr || --certificate->n_references > 0) {
         return;
     }
     for (unsigned i = 0; i < certificate->n_chain; i++) {
@@ -47,14 +47,14 @@ static gnutls_datum_t datum_of(struct slice text)
 
 static int chain_parse(struct certificate *certificate, const gnutls_datum_t *text)
 {
-    gnutls_x509_crt_t *list = NULL;
+    gnutls_x509_crt_t *list = nullptr;
     unsigned n = 0;
     int error = gnutls_x509_crt_list_import2(&list, &n, text, GNUTLS_X509_FMT_PEM, 0);
     if (error < 0 || n == 0) {
         return error < 0 ? error : GNUTLS_E_NO_CERTIFICATE_FOUND;
     }
     certificate->chain = calloc(n, sizeof certificate->chain[0]);
-    CHECK(certificate->chain != NULL);
+    CHECK(certificate->chain != nullptr);
     for (unsigned i = 0; i < n; i++) {
         int64_t expiry_s = gnutls_x509_crt_get_expiration_time(list[i]);
         certificate->expiry_s = i == 0 || expiry_s < certificate->expiry_s ? expiry_s : certificate->expiry_s;
@@ -81,7 +81,7 @@ static int pair_check(const gnutls_datum_t *chain, const gnutls_datum_t *key)
 enum error certificate_read(const struct http_tls_files *files, struct certificate **read, struct error_text *text)
 {
     struct certificate *certificate = calloc(1, sizeof *certificate);
-    CHECK(certificate != NULL && gnutls_privkey_init(&certificate->key) == 0);
+    CHECK(certificate != nullptr && gnutls_privkey_init(&certificate->key) == 0);
     certificate->n_references = 1;
     const char *path = files->certificate;
     const gnutls_datum_t chain = datum_of(files->certificate_pem);
@@ -89,12 +89,12 @@ enum error certificate_read(const struct http_tls_files *files, struct certifica
     int error = chain_parse(certificate, &chain);
     if (error == 0) {
         path = files->key;
-        error = gnutls_privkey_import_x509_raw(certificate->key, &key, GNUTLS_X509_FMT_PEM, NULL, 0);
+        error = gnutls_privkey_import_x509_raw(certificate->key, &key, GNUTLS_X509_FMT_PEM, nullptr, 0);
     }
     error = error != 0 ? error : pair_check(&chain, &key);
     if (error != 0) {
         certificate_release(certificate);
-        *read = NULL;
+        *read = nullptr;
         return error_set(text, ERROR_INVALID, "%.300s can't be used for TLS: %s", path, gnutls_strerror(error));
     }
     *read = certificate;
@@ -119,10 +119,10 @@ static int certificate_show(gnutls_session_t session, const struct gnutls_cert_r
 {
     (void)info;
     const struct certificate *certificate = gnutls_db_get_ptr(session);
-    CHECK(certificate != NULL);
+    CHECK(certificate != nullptr);
     *chain = certificate->chain;
     *n_chain = certificate->n_chain;
-    *ocsp = NULL;
+    *ocsp = nullptr;
     *n_ocsp = 0;
     *key = certificate->key;
     *flags = 0;
@@ -133,5 +133,5 @@ void certificate_fill_options(struct MHD_OptionItem options[CERTIFICATE_OPTIONS]
 {
     options[0] = (struct MHD_OptionItem){MHD_OPTION_HTTPS_CERT_CALLBACK2, 0, (void *)certificate_show};
     options[1] = (struct MHD_OptionItem){MHD_OPTION_HTTPS_PRIORITIES, 0, (void *)PRIORITIES};
-    options[2] = (struct MHD_OptionItem){MHD_OPTION_END, 0, NULL};
+    options[2] = (struct MHD_OptionItem){MHD_OPTION_END, 0, nullptr};
 }

@@ -80,11 +80,11 @@ static bool connection_has_begun(const struct connection *connection)
 struct connection *connection_new(struct http_server *server, int fd)
 {
     struct connection *connection = calloc(1, sizeof *connection);
-    CHECK(connection != NULL);
+    CHECK(connection != nullptr);
     connection->server = server;
     connection->fd = fd;
     connection->hands = CONNECTION_AWAY;
-    connection_enter(connection, server->certificate == NULL ? CONNECTION_READING : CONNECTION_GREETING);
+    connection_enter(connection, server->certificate == nullptr ? CONNECTION_READING : CONNECTION_GREETING);
     server->n_connections++;
     return connection;
 }
@@ -103,7 +103,7 @@ void connection_free(struct connection *connection)
 static void server_expire_late(struct http_server *server, enum connection_place place, uint64_t now_ms)
 {
     struct connection *connection;
-    while ((connection = TAILQ_FIRST(&server->queues[place])) != NULL && connection->deadline_ms <= now_ms) {
+    while ((connection = TAILQ_FIRST(&server->queues[place])) != nullptr && connection->deadline_ms <= now_ms) {
         (void)shutdown(connection->fd, SHUT_RDWR);
         connection_move(connection, place); /* stays queued, with a new deadline, until it is closed */
     }
@@ -121,7 +121,7 @@ static void server_look_at(struct http_server *server, enum connection_place pla
 {
     unsigned n_left = 0;
     struct connection *connection;
-    while (server_lets_more_leave(server, n_left) && (connection = TAILQ_FIRST(&server->queues[place])) != NULL &&
+    while (server_lets_more_leave(server, n_left) && (connection = TAILQ_FIRST(&server->queues[place])) != nullptr &&
            connection->deadline_ms <= now_ms) {
         bool is_crowd = place == CONNECTION_RESTING && server->n_queued[CONNECTION_WAITING] >= LIMIT_HTTP_KEPT;
         if (connection_has_begun(connection)) {

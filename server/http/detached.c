@@ -41,7 +41,7 @@ enum error away_open(struct http_server *server, struct error_text *text)
 static bool connection_may_leave(const struct connection *connection)
 {
     const struct http_server *server = connection->server;
-    return !server->is_compat && server->certificate == NULL && connection->hands == CONNECTION_WITH_MHD &&
+    return !server->is_compat && server->certificate == nullptr && connection->hands == CONNECTION_WITH_MHD &&
            !connection->is_uncounted && socket_read_bytes(connection->fd) == connection->taken;
 }
 
@@ -85,7 +85,7 @@ static void exchange_leave(struct exchange *exchange)
  * tested versions only move the connection between lists. */
 bool connection_leave_idle(struct connection *connection)
 {
-    CHECK(connection->exchange == NULL && !connection->server->running);
+    CHECK(connection->exchange == nullptr && !connection->server->running);
     if (connection->may_be_shut || !connection_may_leave(connection)) {
         return false;
     }
@@ -113,7 +113,7 @@ bool connection_leave_idle(struct connection *connection)
 void server_leave(struct http_server *server, uint64_t now_ms)
 {
     struct connection *connection;
-    for (unsigned i = 0; (connection = TAILQ_FIRST(&server->queues[CONNECTION_PATIENT])) != NULL; i++) {
+    for (unsigned i = 0; (connection = TAILQ_FIRST(&server->queues[CONNECTION_PATIENT])) != nullptr; i++) {
         bool is_due = i < LIMIT_HTTP_MOVES && connection->deadline_ms <= now_ms;
         if (!is_due && server->n_queued[CONNECTION_PATIENT] <= LIMIT_HTTP_KEPT) {
             return;
@@ -189,7 +189,7 @@ void server_return(struct http_server *server)
 {
     for (unsigned i = 0; i < LIMIT_HTTP_MOVES; i++) {
         struct connection *connection = TAILQ_FIRST(&server->queues[CONNECTION_RETURNING]);
-        if (connection == NULL || connection->hands == CONNECTION_PARTING) {
+        if (connection == nullptr || connection->hands == CONNECTION_PARTING) {
             return;
         }
         away_send(connection->exchange);
@@ -199,16 +199,16 @@ void server_return(struct http_server *server)
 void away_close(struct http_server *server)
 {
     struct connection *connection;
-    while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_RETURNING])) != NULL) {
+    while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_RETURNING])) != nullptr) {
         away_send(connection->exchange);
     }
-    while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_ENDING])) != NULL) {
+    while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_ENDING])) != nullptr) {
         watch_end(connection->exchange);
         away_finish(connection->exchange, false);
     }
     static const enum connection_place silent[] = {CONNECTION_READING, CONNECTION_IDLE, CONNECTION_EVICTED};
-    for (size_t i = 0; i < sizeof silent / sizeof silent[0]; i++) {
-        while ((connection = TAILQ_FIRST(&server->queues[silent[i]])) != NULL) {
+    for (size_t i = 0; i < _Countof(silent); i++) {
+        while ((connection = TAILQ_FIRST(&server->queues[silent[i]])) != nullptr) {
             connection_end(connection);
         }
     }

@@ -26,14 +26,14 @@ struct drain *drain_open(struct http_server *server, int fd, size_t budget)
     /* Each drain needs a descriptor in addition to those of the connections. A low connection limit means that few
      * descriptors are spare, so the number of drains is limited in proportion. */
     if (server->n_drains >= LIMIT_HTTP_DRAINS || server->n_drains > server->options.connections / 8) {
-        return NULL;
+        return nullptr;
     }
     int doubled = fcntl(fd, F_DUPFD_CLOEXEC, 0);
     if (doubled < 0) {
-        return NULL;
+        return nullptr;
     }
     struct drain *drain = calloc(1, sizeof *drain);
-    CHECK(drain != NULL);
+    CHECK(drain != nullptr);
     drain->server = server;
     drain->fd = doubled;
     drain->budget = budget;
@@ -95,7 +95,7 @@ void drain_start(struct drain *drain)
 void drain_expire(struct http_server *server, uint64_t now_ms)
 {
     struct drain *drain;
-    while ((drain = TAILQ_FIRST(&server->drains)) != NULL && drain->deadline_ms <= now_ms) {
+    while ((drain = TAILQ_FIRST(&server->drains)) != nullptr && drain->deadline_ms <= now_ms) {
         drain_stop(drain);
     }
 }
@@ -103,5 +103,5 @@ void drain_expire(struct http_server *server, uint64_t now_ms)
 uint64_t drain_next_deadline(const struct http_server *server)
 {
     const struct drain *first = TAILQ_FIRST(&server->drains);
-    return first == NULL ? UINT64_MAX : first->deadline_ms;
+    return first == nullptr ? UINT64_MAX : first->deadline_ms;
 }

@@ -100,7 +100,7 @@ static struct slice target_path(const char *target)
 static void target_remove_query(const char *target)
 {
     char *mark = (char *)strchr(target, '?');
-    if (mark != NULL) {
+    if (mark != nullptr) {
         mark[1] = 0;
     }
 }
@@ -109,11 +109,11 @@ void *exchange_open(void *cls, const char *target, struct MHD_Connection *mhd)
 {
     (void)cls;
     struct connection *connection = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context;
-    CHECK(connection->exchange == NULL);
-    target = target == NULL ? "" : target;
+    CHECK(connection->exchange == nullptr);
+    target = target == nullptr ? "" : target;
     size_t target_bytes = strlen(target) + 1;
     struct exchange *exchange = malloc(sizeof *exchange + target_bytes);
-    CHECK(exchange != NULL);
+    CHECK(exchange != nullptr);
     *exchange = (struct exchange){.server = connection->server, .connection = connection, .mhd = mhd};
     memcpy(exchange->target, target, target_bytes);
     exchange->path = target_path(exchange->target);
@@ -145,12 +145,12 @@ void exchange_free(struct exchange *exchange)
 void exchange_part(struct exchange *exchange, enum exchange_state to)
 {
     exchange->method_copy = strndup((const char *)exchange->method.base, exchange->method.len);
-    CHECK(exchange->method_copy != NULL);
+    CHECK(exchange->method_copy != nullptr);
     exchange->method = slice_of(exchange->method_copy);
     free(exchange->query);
-    exchange->query = NULL;
+    exchange->query = nullptr;
     exchange->n_query = 0;
-    exchange->mhd = NULL;
+    exchange->mhd = nullptr;
     exchange_move(exchange, to);
 }
 
@@ -162,15 +162,15 @@ void exchange_finish(struct exchange *exchange)
         exchange_orphan(exchange);
         return;
     }
-    if (exchange->stream != NULL) {
+    if (exchange->stream != nullptr) {
         stream_finish(exchange);
         return;
     }
     if (exchange->state == EXCHANGE_ANSWERED || exchange->state == EXCHANGE_SENDING) {
         server->n_pending--;
     }
-    exchange->connection->exchange = NULL;
-    if (exchange->response != NULL) {
+    exchange->connection->exchange = nullptr;
+    if (exchange->response != nullptr) {
         MHD_destroy_response(exchange->response);
     }
     exchange_free(exchange);
@@ -181,11 +181,11 @@ void exchange_completed(void *cls, struct MHD_Connection *mhd, void **context, e
     (void)cls;
     (void)mhd;
     struct exchange *exchange = *context;
-    *context = NULL;
-    if (exchange != NULL && exchange->mhd != NULL) { /* else the exchange was detached from MHD */
+    *context = nullptr;
+    if (exchange != nullptr && exchange->mhd != nullptr) { /* else the exchange was detached from MHD */
         struct connection *connection = exchange->connection;
-        connection->may_be_shut = exchange->stream != NULL || code != MHD_REQUEST_TERMINATED_COMPLETED_OK;
-        if (exchange->stream != NULL) {
+        connection->may_be_shut = exchange->stream != nullptr || code != MHD_REQUEST_TERMINATED_COMPLETED_OK;
+        if (exchange->stream != nullptr) {
             stream_completed(exchange);
         }
         exchange_finish(exchange);
@@ -201,7 +201,7 @@ static enum MHD_Result exchange_queue(struct exchange *exchange)
     if (exchange->server->quiesced || !reserve_allows_keep_alive(exchange->server)) {
         CHECK(MHD_add_response_header(exchange->response, MHD_HTTP_HEADER_CONNECTION, "close") == MHD_YES);
     }
-    if (exchange->stream != NULL) {
+    if (exchange->stream != nullptr) {
         stream_queued(exchange);
     } else {
         exchange_move(exchange, EXCHANGE_SENDING);
@@ -216,11 +216,11 @@ static void exchange_count(const struct exchange *exchange)
     struct connection *connection = exchange->connection;
     const union MHD_ConnectionInfo *head =
         MHD_get_connection_info(exchange->mhd, MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
-    if (exchange->server->certificate != NULL) { /* MHD counts plaintext, but the socket counts encrypted bytes */
+    if (exchange->server->certificate != nullptr) { /* MHD counts plaintext, but the socket counts encrypted bytes */
         connection->taken = socket_received_bytes(connection->fd);
         return;
     }
-    if (head == NULL || exchange_is_chunked(exchange)) {
+    if (head == nullptr || exchange_is_chunked(exchange)) {
         connection->is_uncounted = true;
         return;
     }
@@ -261,7 +261,7 @@ static enum MHD_Result exchange_ask(struct exchange *exchange)
     if (!exchange_leaves_room(exchange)) { /* checked again, because trailers use memory too */
         return exchange_refuse_headers(exchange);
     }
-    if (server->closed != NULL || exchange->connection->place == CONNECTION_EVICTED) {
+    if (server->closed != nullptr || exchange->connection->place == CONNECTION_EVICTED) {
         return MHD_NO; /* no response could be sent, so the request is not executed */
     }
     exchange_count(exchange);
@@ -292,7 +292,7 @@ static void exchange_forget_client(struct exchange *exchange)
 {
     watch_end(exchange);
     exchange_tell_not(exchange);
-    exchange->gone = NULL;
+    exchange->gone = nullptr;
 }
 
 void exchange_hand_over(struct exchange *exchange, unsigned status, struct MHD_Response *response,
@@ -306,7 +306,7 @@ void exchange_hand_over(struct exchange *exchange, unsigned status, struct MHD_R
     }
     exchange->status = status;
     exchange->response = response;
-    CHECK(exchange->response != NULL);
+    CHECK(exchange->response != nullptr);
     for (size_t i = 0; i < n_headers; i++) {
         CHECK(MHD_add_response_header(exchange->response, headers[i].name, headers[i].value) == MHD_YES);
     }
@@ -365,7 +365,7 @@ static enum MHD_Result exchange_begin(struct exchange *exchange, const char *url
         return exchange_refuse_headers(exchange);
     }
     exchange_read_query(exchange);
-    exchange->body_limit = server->options.body_limit == NULL
+    exchange->body_limit = server->options.body_limit == nullptr
                                ? (size_t)LIMIT_BODY_BYTES
                                : server->options.body_limit(server->options.arg, exchange->method, exchange->path);
     if (length > exchange->body_limit) {
@@ -399,7 +399,7 @@ enum MHD_Result exchange_handle(void *cls, struct MHD_Connection *mhd, const cha
     (void)cls;
     (void)mhd;
     struct exchange *exchange = *context;
-    if (exchange->mhd == NULL) {
+    if (exchange->mhd == nullptr) {
         return MHD_NO; /* the exchange was detached from MHD */
     }
     switch (exchange->state) {
@@ -458,10 +458,10 @@ struct slice exchange_body(const struct exchange *exchange)
 
 bool exchange_is_gone(const struct exchange *exchange)
 {
-    return exchange->connection == NULL || socket_is_gone(exchange->connection->fd);
+    return exchange->connection == nullptr || socket_is_gone(exchange->connection->fd);
 }
 
 uint64_t exchange_age_ms(const struct exchange *exchange)
 {
-    return exchange->connection == NULL ? UINT64_MAX : socket_idle_ms(exchange->connection->fd);
+    return exchange->connection == nullptr ? UINT64_MAX : socket_idle_ms(exchange->connection->fd);
 }

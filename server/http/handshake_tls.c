@@ -48,7 +48,7 @@ void handshake_close(struct connection *connection)
 static bool handshake_is_complete(const struct connection *connection)
 {
     char *description = gnutls_session_get_desc(session_of(connection));
-    bool is_complete = description != NULL;
+    bool is_complete = description != nullptr;
     gnutls_free(description);
     return is_complete;
 }
@@ -70,7 +70,7 @@ static void handshake_suspend(struct connection *connection)
 void handshakes_suspend(struct http_server *server)
 {
     struct connection *next = TAILQ_FIRST(&server->handshakes);
-    while (next != NULL) {
+    while (next != nullptr) {
         struct connection *connection = next;
         next = TAILQ_NEXT(connection, handshake_entry);
         if (handshake_is_complete(connection)) {

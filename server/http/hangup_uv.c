@@ -78,7 +78,7 @@ static bool watch_add(struct connection *connection, uint32_t events)
 
 static void watch_remove(struct connection *connection)
 {
-    CHECK(epoll_ctl(connection->server->watch_fd, EPOLL_CTL_DEL, connection->fd, NULL) == 0);
+    CHECK(epoll_ctl(connection->server->watch_fd, EPOLL_CTL_DEL, connection->fd, nullptr) == 0);
 }
 
 /* If the watch can't be added, `is_watched` stays false, and a disconnect is not reported. */
@@ -116,7 +116,7 @@ static void watch_resume_handshake(struct connection *connection)
 void watch_resume_handshakes(struct http_server *server)
 {
     static const enum connection_place places[] = {CONNECTION_GREETING, CONNECTION_EVICTED};
-    for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
+    for (size_t i = 0; i < _Countof(places); i++) {
         struct connection *connection;
         TAILQ_FOREACH(connection, &server->queues[places[i]], entry)
         {
@@ -178,12 +178,12 @@ void watch_collect(struct http_server *server)
             }
             continue;
         }
-        if (exchange == NULL) {
+        if (exchange == nullptr) {
             watch_end_silence(connection);
             continue;
         }
         watch_end(exchange);
-        if (exchange->stream != NULL) {
+        if (exchange->stream != nullptr) {
             stream_cut(exchange);
         } else if (exchange->state == EXCHANGE_SENDING) {
             connection_move(exchange->connection, CONNECTION_RETURNING);
@@ -200,7 +200,7 @@ void watch_collect(struct http_server *server)
 void exchange_watch(struct exchange *exchange, void (*gone)(void *arg), void *arg)
 {
     CHECK(exchange->state == EXCHANGE_ASKED || exchange->state == EXCHANGE_PARKED);
-    CHECK(exchange->gone == NULL && exchange->connection->place != CONNECTION_HELD);
+    CHECK(exchange->gone == nullptr && exchange->connection->place != CONNECTION_HELD);
     exchange->gone = gone;
     exchange->gone_arg = arg;
     watch_begin(exchange);

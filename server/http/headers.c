@@ -31,7 +31,7 @@ static enum MHD_Result search_header(void *cls, enum MHD_ValueKind kind, const c
     if (key_size == strlen(search->name) && strncasecmp(key, search->name, key_size) == 0) {
         if (search->count == 0) {
             search->first =
-                value == NULL ? slice_of("") : (struct slice){.base = (const uint8_t *)value, .len = value_size};
+                value == nullptr ? slice_of("") : (struct slice){.base = (const uint8_t *)value, .len = value_size};
         }
         search->count++;
     }
@@ -67,7 +67,7 @@ struct slice exchange_raw_header(const struct exchange *exchange, const char *na
     if ((exchange->absent_lengths & length_bit(strlen(name))) == 0) {
         (void)MHD_get_connection_values_n(exchange->mhd, MHD_HEADER_KIND, search_header, &search);
     }
-    if (count != NULL) {
+    if (count != nullptr) {
         *count = search.count;
     }
     return search.first;
@@ -106,7 +106,7 @@ static enum MHD_Result search_connection_token(void *cls, enum MHD_ValueKind kin
     if (key_size != strlen(MHD_HTTP_HEADER_CONNECTION) || strcasecmp(key, MHD_HTTP_HEADER_CONNECTION) != 0) {
         return MHD_YES;
     }
-    for (const char *at = value; at != NULL && *at != 0; at += strcspn(at, ", \t")) {
+    for (const char *at = value; at != nullptr && *at != 0; at += strcspn(at, ", \t")) {
         at += strspn(at, ", \t");
         search->is_found = search->is_found || (strcspn(at, ", \t") == strlen(search->token) &&
                                                 strncasecmp(at, search->token, strlen(search->token)) == 0);
@@ -154,7 +154,7 @@ size_t exchange_count_headers(const struct exchange *exchange, const char *prefi
 void exchange_client_address(const struct exchange *exchange, uint8_t address[HTTP_ADDRESS_BYTES])
 {
     memset(address, 0, HTTP_ADDRESS_BYTES);
-    if (exchange->connection != NULL) {
+    if (exchange->connection != nullptr) {
         socket_peer_address(exchange->connection->fd, address);
     }
 }
@@ -168,17 +168,17 @@ static enum MHD_Result keep_query_pair(void *cls, enum MHD_ValueKind kind, const
     struct exchange *exchange = cls;
     exchange->query[exchange->n_query++] = (struct http_pair){
         .name = {.base = (const uint8_t *)key, .len = key_size},
-        .value = {.base = (const uint8_t *)value, .len = value == NULL ? 0 : value_size},
+        .value = {.base = (const uint8_t *)value, .len = value == nullptr ? 0 : value_size},
     };
     return MHD_YES;
 }
 
 void exchange_read_query(struct exchange *exchange)
 {
-    int n = MHD_get_connection_values_n(exchange->mhd, MHD_GET_ARGUMENT_KIND, NULL, NULL);
+    int n = MHD_get_connection_values_n(exchange->mhd, MHD_GET_ARGUMENT_KIND, nullptr, nullptr);
     if (n > 0) {
         exchange->query = calloc((size_t)n, sizeof *exchange->query);
-        CHECK(exchange->query != NULL);
+        CHECK(exchange->query != nullptr);
         (void)MHD_get_connection_values_n(exchange->mhd, MHD_GET_ARGUMENT_KIND, keep_query_pair, exchange);
     }
 }
@@ -195,7 +195,7 @@ bool exchange_line_is_whole(const struct exchange *exchange, const char *url, co
 /* Any Transfer-Encoding header means chunked, because exchange_read_length has rejected all other encodings. */
 bool exchange_is_chunked(const struct exchange *exchange)
 {
-    return slice_is_present(exchange_raw_header(exchange, MHD_HTTP_HEADER_TRANSFER_ENCODING, NULL));
+    return slice_is_present(exchange_raw_header(exchange, MHD_HTTP_HEADER_TRANSFER_ENCODING, nullptr));
 }
 
 bool exchange_read_length(const struct exchange *exchange, uint64_t *length)
@@ -251,7 +251,7 @@ static bool memory_leaves_room(struct memory_use use)
 bool target_leaves_room(const char *target)
 {
     struct memory_use use = {.read = strlen(target)};
-    for (const char *at = strchr(target, '?'); at != NULL && at[1] != 0; at = strchr(at + 1, '&')) {
+    for (const char *at = strchr(target, '?'); at != nullptr && at[1] != 0; at = strchr(at + 1, '&')) {
         use.beside += VALUE_BYTES;
     }
     return memory_leaves_room(use);
@@ -262,7 +262,7 @@ bool exchange_leaves_room(const struct exchange *exchange)
     const enum MHD_ValueKind kinds = MHD_HEADER_KIND | MHD_COOKIE_KIND | MHD_GET_ARGUMENT_KIND | MHD_FOOTER_KIND;
     const union MHD_ConnectionInfo *head =
         MHD_get_connection_info(exchange->mhd, MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
-    struct memory_use use = {.read = head == NULL ? LIMIT_HTTP_HEADER_BYTES : head->header_size};
+    struct memory_use use = {.read = head == nullptr ? LIMIT_HTTP_HEADER_BYTES : head->header_size};
     (void)MHD_get_connection_values_n(exchange->mhd, kinds, add_value, &use);
     return memory_leaves_room(use);
 }

@@ -21,7 +21,7 @@
 void exchange_expect_soon(struct exchange *exchange)
 {
     const struct http_server *server = exchange->server;
-    CHECK(exchange->state == EXCHANGE_ASKED && exchange->gone == NULL);
+    CHECK(exchange->state == EXCHANGE_ASKED && exchange->gone == nullptr);
     /* Without TLS, a connection that has sent a chunked body (`is_uncounted`) is not held: MHD 0.9.75 may not call the
      * handler again after such a body. */
     if (!server->is_compat && server->n_queued[CONNECTION_HELD] < LIMIT_HTTP_HELD &&
@@ -43,7 +43,7 @@ void exchange_hold_or_park(struct exchange *exchange)
 void server_end_holds(struct http_server *server, uint64_t now_ms)
 {
     struct connection *connection;
-    while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_HELD])) != NULL && connection->deadline_ms <= now_ms) {
+    while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_HELD])) != nullptr && connection->deadline_ms <= now_ms) {
         connection_move(connection, CONNECTION_BUSY); /* MHD's next call of the handler suspends it */
     }
 }
@@ -51,8 +51,8 @@ void server_end_holds(struct http_server *server, uint64_t now_ms)
 void exchange_orphan(struct exchange *exchange)
 {
     exchange_part(exchange, EXCHANGE_ORPHANED);
-    exchange->connection->exchange = NULL;
-    exchange->connection = NULL;
+    exchange->connection->exchange = nullptr;
+    exchange->connection = nullptr;
     /* The orphan still counts as a connection, so that the connection limit also bounds the pending requests. */
     exchange->server->n_connections++;
 }
@@ -79,5 +79,5 @@ bool server_is_transferring(const struct http_server *server)
 bool server_may_have_work(const struct http_server *server)
 {
     return server->n_queued[CONNECTION_HELD] == 0 || server->has_completed || server_is_transferring(server) ||
-           server->certificate != NULL;
+           server->certificate != nullptr;
 }

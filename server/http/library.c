@@ -39,12 +39,12 @@ static struct connection *connection_start(struct http_server *server, struct MH
 {
     int fd = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
     struct connection *connection = server_take_given(server, fd);
-    if (connection == NULL) { /* library_run assumed that MHD had dropped the socket, and freed the struct */
+    if (connection == nullptr) { /* library_run assumed that MHD had dropped the socket, and freed the struct */
         connection = connection_new(server, fd);
     }
     connection->hands = CONNECTION_WITH_MHD;
     connection->mhd = mhd;
-    if (server->certificate != NULL) {
+    if (server->certificate != nullptr) {
         handshake_init(connection);
     }
     return connection;
@@ -53,17 +53,17 @@ static struct connection *connection_start(struct http_server *server, struct MH
 static void connection_close(void **context)
 {
     struct connection *connection = *context;
-    *context = NULL;
-    connection->mhd = NULL;
+    *context = nullptr;
+    connection->mhd = nullptr;
     handshake_close(connection);
     if (connection->hands == CONNECTION_PARTING) {
         connection->hands = CONNECTION_AWAY;
         return;
     }
-    if (connection->exchange != NULL) { /* MHD closed the connection without calling exchange_completed */
+    if (connection->exchange != nullptr) { /* MHD closed the connection without calling exchange_completed */
         exchange_finish(connection->exchange);
     }
-    if (connection->drain != NULL) {
+    if (connection->drain != nullptr) {
         drain_start(connection->drain);
     }
     connection_free(connection);
@@ -92,7 +92,7 @@ void connection_give(struct connection *connection)
     if (MHD_add_connection(server->daemon, fd, (const struct sockaddr *)&nobody, sizeof nobody) != MHD_YES) {
         /* MHD may have reported the connection as started and then as closed, which has already freed it. */
         connection = server_take_given(server, fd);
-        if (connection != NULL) {
+        if (connection != nullptr) {
             connection_free(connection);
         }
     }
@@ -153,7 +153,7 @@ static size_t server_unescape(void *cls, struct MHD_Connection *mhd, char *text)
     for (const char *at = text; *at != 0; at++) {
         if (at[0] == '%' && isxdigit((unsigned char)at[1]) && isxdigit((unsigned char)at[2])) {
             const char digits[] = {at[1], at[2], 0};
-            text[len++] = (char)strtoul(digits, NULL, 16);
+            text[len++] = (char)strtoul(digits, nullptr, 16);
             at += 2;
         } else {
             text[len++] = *at;
@@ -176,15 +176,15 @@ struct MHD_Daemon *library_start(struct http_server *server)
     if (!server->is_compat && !server->is_before_1_0) {
         flags |= USE_NO_THREAD_SAFETY;
     }
-    if (server->certificate != NULL) {
+    if (server->certificate != nullptr) {
         certificate_fill_options(tls);
         flags |= MHD_USE_TLS;
     }
-    return MHD_start_daemon(flags, 0, NULL, NULL, exchange_handle, server, MHD_OPTION_EXTERNAL_LOGGER, server_log_mhd,
+    return MHD_start_daemon(flags, 0, nullptr, nullptr, exchange_handle, server, MHD_OPTION_EXTERNAL_LOGGER, server_log_mhd,
                             server, MHD_OPTION_URI_LOG_CALLBACK, exchange_open, server, MHD_OPTION_NOTIFY_COMPLETED,
                             exchange_completed, server, MHD_OPTION_NOTIFY_CONNECTION, server_notify_connection, server,
                             MHD_OPTION_CONNECTION_LIMIT, (unsigned)server->options.connections,
                             MHD_OPTION_CONNECTION_MEMORY_LIMIT, pool_bytes, MHD_OPTION_CONNECTION_TIMEOUT,
                             server_idle_s(server), MHD_OPTION_STRICT_FOR_CLIENT, 1, MHD_OPTION_UNESCAPE_CALLBACK,
-                            server_unescape, NULL, MHD_OPTION_ARRAY, tls, MHD_OPTION_END);
+                            server_unescape, nullptr, MHD_OPTION_ARRAY, tls, MHD_OPTION_END);
 }

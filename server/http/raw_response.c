@@ -6,10 +6,10 @@
 
 static void render_date(struct buffer *bytes)
 {
-    time_t now = time(NULL);
+    time_t now = time(nullptr);
     struct tm utc;
     char text[40];
-    if (gmtime_r(&now, &utc) != NULL && strftime(text, sizeof text, "%a, %d %b %Y %H:%M:%S GMT", &utc) > 0) {
+    if (gmtime_r(&now, &utc) != nullptr && strftime(text, sizeof text, "%a, %d %b %Y %H:%M:%S GMT", &utc) > 0) {
         buffer_printf(bytes, "Date: %s\r\n", text);
     }
 }

@@ -48,7 +48,7 @@ size_t reserve_evict_from(struct http_server *server, enum connection_place plac
 {
     size_t n_evicted = 0;
     struct connection *next = TAILQ_FIRST(&server->queues[place]);
-    for (unsigned i = 0; next != NULL && n_evicted < most && i < LIMIT_HTTP_CALLS; i++) {
+    for (unsigned i = 0; next != nullptr && n_evicted < most && i < LIMIT_HTTP_CALLS; i++) {
         struct connection *connection = next;
         next = TAILQ_NEXT(connection, entry);
         if (connection_is_stalled(connection, grace_ms)) {
@@ -66,7 +66,7 @@ size_t reserve_evict(struct http_server *server, size_t most)
     static const enum connection_place places[] = {CONNECTION_GREETING, CONNECTION_READING, CONNECTION_SENDING,
                                                    CONNECTION_IDLE, CONNECTION_WAITING};
     enum connection_place largest = places[0];
-    for (size_t i = 1; i < sizeof places / sizeof places[0]; i++) {
+    for (size_t i = 1; i < _Countof(places); i++) {
         largest = server->n_queued[places[i]] > server->n_queued[largest] ? places[i] : largest;
     }
     return reserve_evict_from(server, largest, LIMIT_HTTP_STALL_MS, most);

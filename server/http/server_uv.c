@@ -55,7 +55,7 @@ static uint64_t server_time_left_ms(const struct http_server *server)
     uint64_t earliest = drain_next_deadline(server);
     for (size_t i = 0; i < CONNECTION_DEADLINES; i++) {
         const struct connection *first = TAILQ_FIRST(&server->queues[i]);
-        if (first != NULL && first->deadline_ms < earliest) {
+        if (first != nullptr && first->deadline_ms < earliest) {
             earliest = first->deadline_ms;
         }
     }
@@ -105,7 +105,7 @@ static void server_schedule(struct http_server *server)
 static bool server_wants_another_round(const struct http_server *server)
 {
     MHD_UNSIGNED_LONG_LONG left_ms;
-    if (server->n_queued[CONNECTION_GREETING] + server->n_queued[CONNECTION_DEFERRED] > 0 && server->closed == NULL) {
+    if (server->n_queued[CONNECTION_GREETING] + server->n_queued[CONNECTION_DEFERRED] > 0 && server->closed == nullptr) {
         return false;
     }
     return server->wanted ||
@@ -145,7 +145,7 @@ static void server_turn(uv_prepare_t *prepare)
     server_watch_listening(server);
     watch_collect(server);
     server_tell(server, LIMIT_HTTP_CALLS);
-    if (server->closed == NULL) { /* else a callback in server_tell has called http_close */
+    if (server->closed == nullptr) { /* else a callback in server_tell has called http_close */
         server_schedule(server);
     }
 }
@@ -190,7 +190,7 @@ enum error http_open(const struct http_options *options, struct http_server **se
 {
     CHECK(options->request_timeout_ms > 0 && options->connections > options->reserve);
     struct http_server *opened = calloc(1, sizeof *opened);
-    CHECK(opened != NULL);
+    CHECK(opened != nullptr);
     opened->options = *options;
     for (size_t i = 0; i < CONNECTION_QUEUES; i++) {
         TAILQ_INIT(&opened->queues[i]);
@@ -199,7 +199,7 @@ enum error http_open(const struct http_options *options, struct http_server **se
     TAILQ_INIT(&opened->handshakes);
     TAILQ_INIT(&opened->drains);
     TAILQ_INIT(&opened->calls);
-    enum error error = options->tls == NULL ? ERROR_NONE : certificate_read(options->tls, &opened->certificate, text);
+    enum error error = options->tls == nullptr ? ERROR_NONE : certificate_read(options->tls, &opened->certificate, text);
     if (error != ERROR_NONE) {
         goto free_server;
     }
@@ -207,7 +207,7 @@ enum error http_open(const struct http_options *options, struct http_server **se
     if (error != ERROR_NONE) {
         goto free_server;
     }
-    if (opened->certificate != NULL) { /* accept a TLS client only once its handshake has begun */
+    if (opened->certificate != nullptr) { /* accept a TLS client only once its handshake has begun */
         socket_defer_silent(opened->listen_fd, (int)(options->request_timeout_ms / 1000) + 1);
     }
     error = watch_open(opened, text);
@@ -219,7 +219,7 @@ enum error http_open(const struct http_options *options, struct http_server **se
         goto close_watch;
     }
     opened->daemon = library_start(opened);
-    if (opened->daemon == NULL) {
+    if (opened->daemon == nullptr) {
         error = error_set(text, ERROR_NETWORK, "cannot start libmicrohttpd: %s", strerror(errno));
         goto close_away;
     }
@@ -253,7 +253,7 @@ enum error http_read_certificate(struct http_server *server, const struct http_t
 
 int64_t http_certificate_expiry_s(const struct http_server *server)
 {
-    return server->certificate == NULL ? 0 : certificate_expiry_s(server->certificate);
+    return server->certificate == nullptr ? 0 : certificate_expiry_s(server->certificate);
 }
 
 uint16_t http_port(const struct http_server *server)

@@ -31,7 +31,7 @@ static int listen_configure(int fd)
         {IPPROTO_TCP, TCP_KEEPCNT, 9},
     };
     int rv = 0;
-    for (size_t i = 0; rv == 0 && i < sizeof settings / sizeof settings[0]; i++) {
+    for (size_t i = 0; rv == 0 && i < _Countof(settings); i++) {
         rv = setsockopt(fd, settings[i].level, settings[i].name, &settings[i].value, sizeof settings[i].value);
     }
     return rv;
@@ -71,7 +71,7 @@ static int listen_on(const struct addrinfo *address)
 /* Listens on the first usable address of `family`, or returns −1. A failed attempt stores its errno in `*failure`. */
 static int listen_on_family(const struct addrinfo *addresses, int family, int *failure)
 {
-    for (const struct addrinfo *at = addresses; at != NULL; at = at->ai_next) {
+    for (const struct addrinfo *at = addresses; at != nullptr; at = at->ai_next) {
         if (at->ai_family == family) {
             int fd = listen_on(at);
             if (fd >= 0) {
@@ -105,9 +105,9 @@ enum error listen_open(const char *host, uint16_t port, int *fd, uint16_t *bound
     (void)snprintf(service, sizeof service, "%u", port);
     const struct addrinfo hints = {
         .ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE | AI_NUMERICSERV};
-    struct addrinfo *addresses = NULL;
+    struct addrinfo *addresses = nullptr;
     bool everywhere = host[0] == 0;
-    int rv = getaddrinfo(everywhere ? NULL : host, service, &hints, &addresses);
+    int rv = getaddrinfo(everywhere ? nullptr : host, service, &hints, &addresses);
     if (rv != 0) {
         return error_set(text, ERROR_NETWORK, "cannot listen for HTTP on %s, port %u: %s", host, port,
                          rv == EAI_SYSTEM ? strerror(errno) : gai_strerror(rv));
@@ -220,5 +220,5 @@ ssize_t socket_send(int fd, struct slice bytes)
 
 void socket_discard(int fd)
 {
-    (void)!recv(fd, NULL, INT_MAX, MSG_DONTWAIT | MSG_TRUNC); /* on TCP, MSG_TRUNC discards without copying */
+    (void)!recv(fd, nullptr, INT_MAX, MSG_DONTWAIT | MSG_TRUNC); /* on TCP, MSG_TRUNC discards without copying */
 }

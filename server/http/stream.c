@@ -95,7 +95,7 @@ static void stream_tell_room(struct exchange *exchange)
     stream->is_tight = stream_unsent(stream) >= LIMIT_STREAM_BYTES / 2;
     if (stream->end == STREAM_OPEN) {
         connection_move(exchange->connection, stream->is_tight ? CONNECTION_ENDING : CONNECTION_BUSY);
-        if (!stream->is_tight && stream->owner.room != NULL) {
+        if (!stream->is_tight && stream->owner.room != nullptr) {
             exchange_tell_later(exchange, EXCHANGE_CALL_ROOM);
         }
     }
@@ -171,7 +171,7 @@ void exchange_stream_begin(struct exchange *exchange, unsigned status, const str
     /* A `patient` connection may get detached from MHD, and only MHD can send a stream. */
     CHECK(exchange->connection->place != CONNECTION_PATIENT);
     struct stream *stream = calloc(1, sizeof *stream);
-    CHECK(stream != NULL);
+    CHECK(stream != nullptr);
     stream->owner = *owner;
     buffer_init(&stream->bytes);
     exchange->stream = stream;
@@ -179,8 +179,8 @@ void exchange_stream_begin(struct exchange *exchange, unsigned status, const str
     socket_bound_unsent(exchange->connection->fd, LIMIT_STREAM_BYTES);
     size_t block = exchange->knows_chunks ? 1 : UNCHUNKED_BYTES;
     struct MHD_Response *response =
-        MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, block, stream_read, exchange, NULL);
-    CHECK(response != NULL);
+        MHD_create_response_from_callback(MHD_SIZE_UNKNOWN, block, stream_read, exchange, nullptr);
+    CHECK(response != nullptr);
     exchange_hand_over(exchange, status, response, headers, n_headers);
     if (exchange_is_head(exchange)) {
         CHECK(MHD_set_response_options(response, MHD_RF_HTTP_1_0_COMPATIBLE_STRICT, MHD_RO_END) == MHD_YES);
@@ -192,7 +192,7 @@ void exchange_stream_begin(struct exchange *exchange, unsigned status, const str
 
 void exchange_end(struct exchange *exchange)
 {
-    CHECK(exchange->stream != NULL);
+    CHECK(exchange->stream != nullptr);
     if (exchange->stream->end == STREAM_OPEN) {
         stream_leave_open(exchange, STREAM_ENDED);
         connection_move(exchange->connection, CONNECTION_ENDING);
@@ -203,7 +203,7 @@ void exchange_end(struct exchange *exchange)
 
 void exchange_stream_cut(struct exchange *exchange)
 {
-    CHECK(exchange->stream != NULL);
+    CHECK(exchange->stream != nullptr);
     if (exchange->stream->end == STREAM_OPEN) {
         stream_cut(exchange);
     }
@@ -212,7 +212,7 @@ void exchange_stream_cut(struct exchange *exchange)
 bool exchange_write(struct exchange *exchange, struct slice bytes)
 {
     struct stream *stream = exchange->stream;
-    CHECK(stream != NULL);
+    CHECK(stream != nullptr);
     if (stream->end != STREAM_OPEN) {
         return false;
     }
@@ -234,7 +234,7 @@ bool exchange_write(struct exchange *exchange, struct slice bytes)
 
 size_t exchange_unsent(const struct exchange *exchange)
 {
-    CHECK(exchange->stream != NULL);
+    CHECK(exchange->stream != nullptr);
     return stream_unsent(exchange->stream);
 }
 
@@ -265,11 +265,11 @@ void stream_finish(struct exchange *exchange)
     watch_end(exchange);
     stream_drop(exchange->stream);
     MHD_destroy_response(exchange->response);
-    exchange->response = NULL;
-    exchange->connection->exchange = NULL;
-    exchange->connection = NULL;
+    exchange->response = nullptr;
+    exchange->connection->exchange = nullptr;
+    exchange->connection = nullptr;
     /* MHD's memory is about to go away, so also drop the method and the query, which point into it. */
-    exchange->mhd = NULL;
+    exchange->mhd = nullptr;
     exchange->method = slice_of("");
     exchange->n_query = 0;
     exchange_move(exchange, EXCHANGE_OVER);
@@ -290,7 +290,7 @@ void stream_call(struct exchange *exchange, enum exchange_call call)
 
 void exchange_stream_free(struct stream *stream)
 {
-    if (stream != NULL) {
+    if (stream != nullptr) {
         buffer_close(&stream->bytes);
         free(stream);
     }

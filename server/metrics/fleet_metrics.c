@@ -84,7 +84,7 @@ static void gather_acks(struct fleet_metrics *metrics, struct lock_table *table,
     }
     metrics->is_summarizing = !job_summary_step(summary, table, now);
     struct job_status job;
-    if (!metrics->is_summarizing && status_of_job(table, summary, now, &job) && job.ack != NULL &&
+    if (!metrics->is_summarizing && status_of_job(table, summary, now, &job) && job.ack != nullptr &&
         permit_covers(permit, job.id)) {
         put_acks(metrics, table, &job);
     }
@@ -131,7 +131,7 @@ static bool count_host(void *arg, const struct host_view *host)
     struct host_step *step = arg;
     struct fleet_metrics *metrics = step->metrics;
     bool sees_all = job_scope_is_whole(&step->scope);
-    const struct agent_image *deciding = NULL;
+    const struct agent_image *deciding = nullptr;
     for (size_t i = 0; i < host->n_agents; i++) {
         const struct agent_view *agent = &host->agents[i];
         if (job_scope_has_agent(&step->scope, agent)) {
@@ -139,17 +139,17 @@ static bool count_host(void *arg, const struct host_view *host)
             deciding = agent_deciding(deciding, agent->image);
         }
     }
-    if (deciding != NULL) {
+    if (deciding != nullptr) {
         metrics->hosts[deciding->state]++;
     }
-    if (deciding != NULL && host->phase != PHASE_NONE && metrics->n_reboot_samples++ < LIMIT_METRIC_SCHEDULES) {
+    if (deciding != nullptr && host->phase != PHASE_NONE && metrics->n_reboot_samples++ < LIMIT_METRIC_SCHEDULES) {
         struct labels labels;
         labels_clear(&labels);
         labels_add_slice(&labels, "host", host->name);
         exposition_number(&metrics->reboot_samples, reboot_family, &labels, 1);
         put_rebooting_nodes(step, host->name);
     }
-    metrics->n_drained += host->is_drained && (sees_all || deciding != NULL) ? 1 : 0;
+    metrics->n_drained += host->is_drained && (sees_all || deciding != nullptr) ? 1 : 0;
     step->n_seen += 1 + host->n_agents;
     if (step->n_seen >= STEP_AGENTS) {
         buffer_clear(&metrics->last_host);
@@ -170,8 +170,8 @@ void fleet_metrics_gather(struct fleet_metrics *metrics, struct lock_table *tabl
         return;
     }
     struct host_step step = {.table = table, .metrics = metrics};
-    job_scope_init(&step.scope, permit, slice_of(NULL));
-    lock_table_visit_hosts(table, metrics->last_host.len > 0 ? buffer_slice(&metrics->last_host) : slice_of(NULL),
+    job_scope_init(&step.scope, permit, slice_of(nullptr));
+    lock_table_visit_hosts(table, metrics->last_host.len > 0 ? buffer_slice(&metrics->last_host) : slice_of(nullptr),
                            count_host, &step);
     metrics->is_done = step.n_seen < STEP_AGENTS;
 }
@@ -209,7 +209,7 @@ void fleet_metrics_render(const struct fleet_metrics *metrics, struct buffer *te
     buffer_append_slice(text, buffer_slice(&metrics->ack_samples));
     put_presence(text, "baton_hosts", metrics->hosts, "Hosts with an agent, by state.");
     exposition_family(text, "baton_hosts_drained", "gauge", "Drained hosts, with or without an agent.");
-    exposition_number(text, "baton_hosts_drained", NULL, metrics->n_drained);
+    exposition_number(text, "baton_hosts_drained", nullptr, metrics->n_drained);
     put_presence(text, "baton_agents", metrics->agents, "Agents by state.");
     exposition_family(text, agent_family, "gauge",
                       "1 for each agent that is down on a host that is not drained, idle or rebooting.");

@@ -109,7 +109,7 @@ static void metrics_add_status(struct metrics *metrics, unsigned status)
 struct metrics *metrics_open(void)
 {
     struct metrics *metrics = calloc(1, sizeof *metrics);
-    CHECK(metrics != NULL);
+    CHECK(metrics != nullptr);
     metrics_add_routes(metrics);
     metrics_add_status(metrics, 200);
     metrics_add_status(metrics, 201);
@@ -135,7 +135,7 @@ void metrics_count_answer(struct metrics *metrics, const struct metrics_answer *
     struct http_place place = {.method = method_place(answer->method), .path = metrics->route_paths[answer->route]};
     if (answer->route == API_ROUTE_NONE) {
         const char *path = api_route_path(answer->path);
-        place.path = path == NULL ? 0 : path_place(metrics, path);
+        place.path = path == nullptr ? 0 : path_place(metrics, path);
     }
     CHECK(answer->status <= STATUS_MAX && metrics->status_places[answer->status] > 0);
     struct http_series *series = &metrics->http[place.method][place.path];
@@ -228,13 +228,13 @@ void metrics_count_turn(struct metrics *metrics, uint64_t wall_ns)
 static void put_counter(struct buffer *text, const char *name, uint64_t value, const char *help)
 {
     exposition_family(text, name, "counter", help);
-    exposition_number(text, name, NULL, value);
+    exposition_number(text, name, nullptr, value);
 }
 
 static void put_gauge(struct buffer *text, const char *name, uint64_t value, const char *help)
 {
     exposition_family(text, name, "gauge", help);
-    exposition_number(text, name, NULL, value);
+    exposition_number(text, name, nullptr, value);
 }
 
 /* Writes an info metric: a gauge that is always 1, and carries its information in a label. */
@@ -282,7 +282,7 @@ static void put_clock(struct buffer *text, const struct replica_status *status)
     exposition_family(text, offset, "gauge", "How far this node's wall clock is ahead of the agreed time.");
     for (size_t i = 0; i < status->n_members; i++) {
         if (status->members[i].is_self) {
-            exposition_signed_seconds(text, offset, NULL, status->members[i].clock_offset_ms);
+            exposition_signed_seconds(text, offset, nullptr, status->members[i].clock_offset_ms);
         }
     }
 }
@@ -291,7 +291,7 @@ static void put_zones(struct buffer *text, const struct replica_status *status)
 {
     uint64_t n = 0;
     for (size_t i = 0; i < status->n_members; i++) {
-        n += status->members[i].differing_zone != NULL;
+        n += status->members[i].differing_zone != nullptr;
     }
     put_gauge(text, "baton_timezone_mismatches", n,
               "Members whose rules for a time zone in use differ from this node's.");
@@ -300,7 +300,7 @@ static void put_zones(struct buffer *text, const struct replica_status *status)
 static void put_raft(struct buffer *text, const struct metrics_facts *facts)
 {
     const struct replica_status *status = facts->status;
-    put_gauge(text, "baton_raft_has_leader", status->leader != NULL, "Whether this node knows the current leader.");
+    put_gauge(text, "baton_raft_has_leader", status->leader != nullptr, "Whether this node knows the current leader.");
     put_gauge(text, "baton_raft_is_leader", status->role == REPLICA_LEADER, "Whether this node is the leader.");
     put_gauge(text, "baton_raft_term", status->term, "The current Raft term.");
     put_gauge(text, "baton_raft_commit_index", status->commit_index,
@@ -351,7 +351,7 @@ static void put_disk(struct buffer *text, const struct storage_figures *storage)
               "Bytes of the log written since the newest snapshot.");
     exposition_family(text, durations, "histogram",
                       "Latency of a write to the log, from submission until it is durable.");
-    exposition_histogram(text, durations, NULL, storage->write_durations);
+    exposition_histogram(text, durations, nullptr, storage->write_durations);
 }
 
 /* False for the outcome codes that are never counted as the result of an acquire, and so get no series. */
@@ -406,7 +406,7 @@ static void put_locks(struct buffer *text, const struct metrics *metrics)
                 "Locks force-released through this node, whose jobs may still have been running.");
     exposition_family(text, "baton_last_backup_timestamp_seconds", "gauge",
                       "Unix time when a backup was last read from this node; 0 if none since startup.");
-    exposition_seconds(text, "baton_last_backup_timestamp_seconds", NULL, (uint64_t)metrics->backup_wall_ms * 1000000u);
+    exposition_seconds(text, "baton_last_backup_timestamp_seconds", nullptr, (uint64_t)metrics->backup_wall_ms * 1000000u);
 }
 
 static void put_labelled(struct buffer *text, const char *name, const char *label, const char *value, uint64_t number)
@@ -473,7 +473,7 @@ static void put_reboots(struct buffer *text, const struct fleetlock_stats *fleet
               "Non-expiring locks, held by rebooting machines (FleetLock).");
     exposition_family(text, oldest, "gauge", "Unix time when the oldest non-expiring lock was granted.");
     if (fleetlock_stats->held > 0 && fleetlock_stats->oldest_wall_ms >= 0) {
-        exposition_seconds(text, oldest, NULL, (uint64_t)fleetlock_stats->oldest_wall_ms * 1000000u);
+        exposition_seconds(text, oldest, nullptr, (uint64_t)fleetlock_stats->oldest_wall_ms * 1000000u);
     }
 }
 
@@ -571,20 +571,20 @@ static void put_process(struct buffer *text, const struct process_figures *proce
     static const char cpu[] = "process_cpu_seconds_total";
     static const char start[] = "process_start_time_seconds";
     exposition_family(text, cpu, "counter", "CPU time of this process, in user and kernel mode.");
-    exposition_seconds(text, cpu, NULL, process->cpu_ns);
+    exposition_seconds(text, cpu, nullptr, process->cpu_ns);
     put_gauge(text, "process_resident_memory_bytes", process->resident_bytes, "Resident memory size.");
     put_gauge(text, "process_virtual_memory_bytes", process->virtual_bytes, "Virtual memory size.");
     put_gauge(text, "process_open_fds", process->open_files, "Open file descriptors.");
     put_gauge(text, "process_max_fds", process->max_files, "Maximum number of open file descriptors.");
     exposition_family(text, start, "gauge", "Unix time when this process started.");
-    exposition_seconds(text, start, NULL, (uint64_t)process->started_wall_ms * 1000000u);
+    exposition_seconds(text, start, nullptr, (uint64_t)process->started_wall_ms * 1000000u);
 }
 
 void metrics_render(const struct metrics *metrics, const struct metrics_facts *facts, struct api_answer *answer)
 {
     static const struct replica_status closed = {.role = REPLICA_STARTING};
     struct metrics_facts known = *facts;
-    known.status = facts->status == NULL ? &closed : facts->status;
+    known.status = facts->status == nullptr ? &closed : facts->status;
     struct buffer *text = &answer->body;
     answer->status = 200;
     answer->content_type = EXPOSITION_CONTENT_TYPE;
@@ -596,15 +596,15 @@ void metrics_render(const struct metrics *metrics, const struct metrics_facts *f
     put_http(text, metrics, facts);
     exposition_family(text, "baton_loop_stall_seconds", "histogram",
                       "Duration of an event-loop iteration, during which this node handles nothing else.");
-    exposition_histogram(text, "baton_loop_stall_seconds", NULL, &metrics->turns);
+    exposition_histogram(text, "baton_loop_stall_seconds", nullptr, &metrics->turns);
     put_counter(text, "baton_log_lines_dropped_total", facts->log_lines_dropped,
                 "Log lines dropped because standard error was blocked.");
     put_process(text, facts->process);
-    if (facts->counts != NULL) {
+    if (facts->counts != nullptr) {
         put_gauge(text, "baton_state_bytes", facts->counts->state_bytes,
                   "Size of this node's copy of the replicated state, as counted toward its limit.");
     }
-    if (facts->counts != NULL && known.status->role == REPLICA_LEADER) {
+    if (facts->counts != nullptr && known.status->role == REPLICA_LEADER) {
         put_cluster(text, &known);
     }
 }

@@ -69,7 +69,7 @@ void exposition_family(struct buffer *text, const char *name, const char *type, 
 static void put_series(struct buffer *text, const char *name, const struct labels *labels)
 {
     buffer_append_slice(text, slice_of(name));
-    if (labels != NULL && labels->len > 0) {
+    if (labels != nullptr && labels->len > 0) {
         buffer_append(text, "{", 1);
         buffer_append(text, labels->text, labels->len);
         buffer_append(text, "}", 1);
@@ -105,7 +105,7 @@ void exposition_signed_seconds(struct buffer *text, const char *name, const stru
 static void put_bucket(struct buffer *text, const char *name, const struct labels *labels, const char *bound,
                        uint64_t count)
 {
-    bool has_labels = labels != NULL && labels->len > 0;
+    bool has_labels = labels != nullptr && labels->len > 0;
     buffer_printf(text, "%s_bucket{%s%sle=\"%s\"} %" PRIu64 "\n", name, has_labels ? labels->text : "",
                   has_labels ? "," : "", bound, count);
 }

@@ -223,7 +223,7 @@ static struct list_query cursor_query(const struct schedule_cursor *cursor, size
     uint64_t left = LIMIT_METRIC_SCHEDULES - cursor->shown;
     CHECK(!cursor->is_done);
     return (struct list_query){
-        .after_id = {.base = cursor->after_len > 0 ? cursor->after : NULL, .len = cursor->after_len},
+        .after_id = {.base = cursor->after_len > 0 ? cursor->after : nullptr, .len = cursor->after_len},
         .limit = left < portion ? left : portion};
 }
 
@@ -270,7 +270,7 @@ static void put_left_out(struct buffer *text, const char *name, uint64_t all, co
                          const char *help)
 {
     exposition_family(text, name, "gauge", help);
-    exposition_number(text, name, NULL, all > cursor->shown ? all - cursor->shown : 0);
+    exposition_number(text, name, nullptr, all > cursor->shown ? all - cursor->shown : 0);
 }
 
 static void put_family(const struct schedule_metrics *metrics, size_t family, struct buffer *text)

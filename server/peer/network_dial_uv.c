@@ -110,7 +110,7 @@ static uint64_t dial_now_ms(const struct connection *connection)
 static int attempt_start(struct connection *connection, const struct addrinfo *address)
 {
     unsigned left = 1;
-    for (const struct addrinfo *other = address->ai_next; other != NULL; other = other->ai_next) {
+    for (const struct addrinfo *other = address->ai_next; other != nullptr; other = other->ai_next) {
         left++;
     }
     int error = uv_tcp_init_ex(connection->network->loop, &connection->tcp, (unsigned)address->ai_family);
@@ -135,7 +135,7 @@ static int attempt_start(struct connection *connection, const struct addrinfo *a
  * handler, so call it only from a libuv callback. */
 static void dial_next(struct connection *connection)
 {
-    while (connection->next_address != NULL) {
+    while (connection->next_address != nullptr) {
         const struct addrinfo *address = connection->next_address;
         connection->next_address = address->ai_next;
         if (address->ai_family != AF_INET && address->ai_family != AF_INET6) {
@@ -175,7 +175,7 @@ static void dial_looked_up(uv_getaddrinfo_t *lookup, int status, struct addrinfo
         return;
     }
     CHECK(uv_timer_stop(&connection->timer) == 0);
-    connection->next_address = status == 0 ? addresses : NULL;
+    connection->next_address = status == 0 ? addresses : nullptr;
     dial_next(connection);
 }
 

@@ -39,8 +39,8 @@ static void remote_render(const struct sockaddr_storage *address, socklen_t len,
     char port[NI_MAXSERV] = "?";
     (void)getnameinfo((const struct sockaddr *)address, len, host, sizeof host, port, sizeof port,
                       NI_NUMERICHOST | NI_NUMERICSERV);
-    bool mapped = strncmp(host, "::ffff:", 7) == 0 && strchr(host, '.') != NULL;
-    bool bracketed = !mapped && strchr(host, ':') != NULL;
+    bool mapped = strncmp(host, "::ffff:", 7) == 0 && strchr(host, '.') != nullptr;
+    bool bracketed = !mapped && strchr(host, ':') != nullptr;
     (void)snprintf(text, size, "%s%s%s:%s", bracketed ? "[" : "", mapped ? host + 7 : host, bracketed ? "]" : "", port);
 }
 
@@ -59,7 +59,7 @@ static void listener_hand_over(struct listener *listener, int fd, const struct s
     }
     listener->accepted(listener->arg, connection, remote);
     if (!connection->done) {
-        CHECK(connection->handlers != NULL);
+        CHECK(connection->handlers != nullptr);
         int error = connection_start(connection);
         if (error != 0) {
             connection_finish(connection, connection_end_of(error));
@@ -196,10 +196,10 @@ static void listener_add(struct listener *listener, int fd)
 static int listener_add_all(struct listener *listener, const struct addrinfo *addresses)
 {
     int missing = EADDRNOTAVAIL;
-    for (const struct addrinfo *at = addresses; at != NULL && listener->n_sockets < NETWORK_LISTEN_SOCKETS;
+    for (const struct addrinfo *at = addresses; at != nullptr && listener->n_sockets < NETWORK_LISTEN_SOCKETS;
          at = at->ai_next) {
         address_set_port(at->ai_addr, listener->port);
-        int fd = socket_open(at->ai_addr, at->ai_addrlen, addresses->ai_next == NULL);
+        int fd = socket_open(at->ai_addr, at->ai_addrlen, addresses->ai_next == nullptr);
         if (fd >= 0) {
             listener_add(listener, fd);
             listener->port = socket_port(fd); /* if port 0 was requested, the other addresses reuse this port */
@@ -229,7 +229,7 @@ static const char *listen_advice(int os_error)
 static struct listener *listener_new(struct network_uv *network, uint16_t port)
 {
     struct listener *listener = calloc(1, sizeof *listener);
-    CHECK(listener != NULL);
+    CHECK(listener != nullptr);
     listener->network = network;
     listener->port = port;
     network->open++;
@@ -244,10 +244,10 @@ enum error network_uv_listen(void *impl, const char *host, uint16_t port,
                              struct listener **listener, struct error_text *text)
 {
     struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
-    struct addrinfo *addresses = NULL;
+    struct addrinfo *addresses = nullptr;
     /* getaddrinfo blocks, which is acceptable because this runs only at startup. An empty `host` means all
      * addresses. */
-    int unresolved = getaddrinfo(host[0] == 0 ? NULL : host, "0", &hints, &addresses);
+    int unresolved = getaddrinfo(host[0] == 0 ? nullptr : host, "0", &hints, &addresses);
     if (unresolved != 0) {
         return error_set(text, ERROR_NETWORK, "can't listen on %s port %u: %s; give an address of this host", host,
                          (unsigned)port, gai_strerror(unresolved));

@@ -71,7 +71,7 @@ static struct connection *connection_of(struct link *link)
 
 static void identity_let_go(struct identity *identity)
 {
-    if (identity != NULL && --identity->uses == 0) {
+    if (identity != nullptr && --identity->uses == 0) {
         gnutls_certificate_free_credentials(identity->credentials);
         free(identity);
     }
@@ -85,7 +85,7 @@ static gnutls_datum_t datum_of(struct slice text)
 static enum error identity_read(const struct network_tls_files *files, struct identity **read, struct error_text *text)
 {
     struct identity *identity = calloc(1, sizeof *identity);
-    CHECK(identity != NULL && gnutls_certificate_allocate_credentials(&identity->credentials) == 0);
+    CHECK(identity != nullptr && gnutls_certificate_allocate_credentials(&identity->credentials) == 0);
     identity->uses = 1;
     enum error failed = ERROR_NONE;
     const gnutls_datum_t authority = datum_of(files->authority_pem);
@@ -105,7 +105,7 @@ static enum error identity_read(const struct network_tls_files *files, struct id
     }
     if (failed != ERROR_NONE) {
         identity_let_go(identity);
-        identity = NULL;
+        identity = nullptr;
     }
     *read = identity;
     return failed;
@@ -117,10 +117,10 @@ static enum error identity_read(const struct network_tls_files *files, struct id
  * an unknown CA can't be told from a missing intermediate certificate, so the message names both causes. */
 static void explain_issuer(gnutls_x509_crt_t last, struct error_text *why)
 {
-    gnutls_datum_t issuer = {NULL, 0};
+    gnutls_datum_t issuer = {nullptr, 0};
     const char *name =
-        last != NULL && gnutls_x509_crt_get_issuer_dn3(last, &issuer, 0) == 0 ? (char *)issuer.data : "?";
-    if (last != NULL && gnutls_x509_crt_check_issuer(last, last) != 0) {
+        last != nullptr && gnutls_x509_crt_get_issuer_dn3(last, &issuer, 0) == 0 ? (char *)issuer.data : "?";
+    if (last != nullptr && gnutls_x509_crt_check_issuer(last, last) != 0) {
         (void)error_set(why, ERROR_INVALID,
                         "unknown CA: the issuer %.100s isn't in --tls-ca: give all nodes the same CA file", name);
     } else {
@@ -136,7 +136,7 @@ static void explain_issuer(gnutls_x509_crt_t last, struct error_text *why)
  * is unavailable. */
 static void explain_status(unsigned status, gnutls_x509_crt_t last, struct error_text *why)
 {
-    gnutls_datum_t text = {NULL, 0};
+    gnutls_datum_t text = {nullptr, 0};
     if ((status & GNUTLS_CERT_SIGNER_NOT_FOUND) != 0) {
         explain_issuer(last, why);
     } else if ((status & GNUTLS_CERT_SIGNATURE_FAILURE) != 0) {
@@ -150,7 +150,7 @@ static void explain_status(unsigned status, gnutls_x509_crt_t last, struct error
                         "it or one of its issuers is not yet valid: check the clocks here and where it was issued");
     } else {
         (void)gnutls_certificate_verification_status_print(status, GNUTLS_CRT_X509, &text, 0);
-        (void)error_set(why, ERROR_INVALID, "%s", text.data == NULL ? "it isn't valid" : (const char *)text.data);
+        (void)error_set(why, ERROR_INVALID, "%s", text.data == nullptr ? "it isn't valid" : (const char *)text.data);
         gnutls_free(text.data);
     }
 }
@@ -161,8 +161,8 @@ static void explain_peer(gnutls_session_t session, struct error_text *why)
     const gnutls_datum_t *chain = gnutls_certificate_get_peers(session, &n);
     gnutls_x509_crt_t last;
     CHECK(gnutls_x509_crt_init(&last) == 0);
-    bool has_last = chain != NULL && n > 0 && gnutls_x509_crt_import(last, &chain[n - 1], GNUTLS_X509_FMT_DER) == 0;
-    explain_status(gnutls_session_get_verify_cert_status(session), has_last ? last : NULL, why);
+    bool has_last = chain != nullptr && n > 0 && gnutls_x509_crt_import(last, &chain[n - 1], GNUTLS_X509_FMT_DER) == 0;
+    explain_status(gnutls_session_get_verify_cert_status(session), has_last ? last : nullptr, why);
     gnutls_x509_crt_deinit(last);
 }
 
@@ -170,13 +170,13 @@ static void explain_peer(gnutls_session_t session, struct error_text *why)
 static enum error identity_check(const struct identity *identity, struct error_text *text)
 {
     gnutls_x509_trust_list_t authority;
-    gnutls_x509_crt_t *chain = NULL;
+    gnutls_x509_crt_t *chain = nullptr;
     unsigned n = 0;
     unsigned status = GNUTLS_CERT_INVALID;
     struct error_text why = {"it isn't valid"};
     gnutls_certificate_get_trust_list(identity->credentials, &authority);
     if (gnutls_certificate_get_x509_crt(identity->credentials, 0, &chain, &n) == 0) {
-        (void)gnutls_x509_trust_list_verify_crt(authority, chain, n, 0, &status, NULL);
+        (void)gnutls_x509_trust_list_verify_crt(authority, chain, n, 0, &status, nullptr);
         if (status != 0) {
             explain_status(status, chain[n - 1], &why);
         }
@@ -222,7 +222,7 @@ static ssize_t push(gnutls_transport_ptr_t arg, const void *bytes, size_t len)
 
 static void link_flush(struct link *link)
 {
-    if (link->output.len > 0 && link->below != NULL) {
+    if (link->output.len > 0 && link->below != nullptr) {
         link->tls->below->send(link->below, link->output.base, link->output.len);
     }
     if (link->output.capacity > 4 * RECORD_BYTES) {
@@ -237,16 +237,16 @@ static void link_flush(struct link *link)
 static struct link *link_new(struct network_tls *tls, unsigned side)
 {
     struct link *link = calloc(1, sizeof *link);
-    CHECK(link != NULL);
+    CHECK(link != nullptr);
     link->tls = tls;
     link->identity = tls->identity;
     link->identity->uses++;
     buffer_init(&link->output);
     buffer_init(&link->held);
     CHECK(gnutls_init(&link->session, side | GNUTLS_NONBLOCK | GNUTLS_NO_SIGNAL | GNUTLS_NO_TICKETS) == 0);
-    CHECK(gnutls_priority_set_direct(link->session, PRIORITIES, NULL) == 0);
+    CHECK(gnutls_priority_set_direct(link->session, PRIORITIES, nullptr) == 0);
     CHECK(gnutls_credentials_set(link->session, GNUTLS_CRD_CERTIFICATE, link->identity->credentials) == 0);
-    gnutls_session_set_verify_cert(link->session, NULL, 0);
+    gnutls_session_set_verify_cert(link->session, nullptr, 0);
     gnutls_transport_set_ptr(link->session, link);
     gnutls_transport_set_pull_function(link->session, pull);
     gnutls_transport_set_pull_timeout_function(link->session, pull_timeout);
@@ -272,7 +272,7 @@ static void link_enter(struct link *link)
 static void link_leave(struct link *link)
 {
     link->is_busy = false;
-    if (link->below == NULL) {
+    if (link->below == nullptr) {
         link_free(link);
     }
 }
@@ -281,7 +281,7 @@ static void link_leave(struct link *link)
 static void link_refuse(struct link *link)
 {
     link->tls->below->close(link->below);
-    link->below = NULL;
+    link->below = nullptr;
     link->handlers->closed(link->arg, CONNECTION_UNTRUSTED);
 }
 
@@ -322,7 +322,7 @@ static void link_write(struct link *link, const uint8_t *bytes, size_t len)
 static void guarded_send(struct connection *connection, const void *bytes, size_t len)
 {
     struct link *link = link_of(connection);
-    CHECK(link->below != NULL);
+    CHECK(link->below != nullptr);
     if (!link->is_open) {
         buffer_append(&link->held, bytes, len);
         return;
@@ -366,7 +366,7 @@ static bool link_shake(struct link *link)
             link->handlers->drained(link->arg);
         }
     }
-    return link->below != NULL;
+    return link->below != nullptr;
 }
 
 static void link_opened(void *arg)
@@ -374,7 +374,7 @@ static void link_opened(void *arg)
     struct link *link = arg;
     link_enter(link);
     link->handlers->opened(link->arg);
-    if (link->below != NULL) {
+    if (link->below != nullptr) {
         (void)link_shake(link);
     }
     link_leave(link);
@@ -382,7 +382,7 @@ static void link_opened(void *arg)
 
 static void link_read(struct link *link)
 {
-    while (link->below != NULL) {
+    while (link->below != nullptr) {
         ssize_t len = gnutls_record_recv(link->session, link->tls->record, sizeof link->tls->record);
         if (len > 0) {
             link->handlers->received(link->arg, link->tls->record, (size_t)len);
@@ -418,7 +418,7 @@ static void link_received(void *arg, const uint8_t *bytes, size_t len)
     if (link_looks_like_tls(link, bytes[0]) && (link->is_open || link_shake(link))) {
         link_read(link);
     }
-    if (link->below != NULL) {
+    if (link->below != nullptr) {
         link_flush(link); /* sends any replies that GnuTLS has generated itself */
     }
     link->input = (struct slice){0};
@@ -440,7 +440,7 @@ static void link_closed(void *arg, enum connection_end end)
 {
     struct link *link = arg;
     link_enter(link);
-    link->below = NULL;
+    link->below = nullptr;
     link->handlers->closed(link->arg, end);
     link_leave(link);
 }
@@ -477,7 +477,7 @@ static enum error guarded_listen(void *impl, const char *host, uint16_t port,
 {
     struct network_tls *tls = impl;
     struct guarded_listener *opened = calloc(1, sizeof *opened);
-    CHECK(opened != NULL);
+    CHECK(opened != nullptr);
     *opened = (struct guarded_listener){.tls = tls, .accepted = accepted, .arg = arg};
     enum error failed =
         tls->below->listen(tls->below->impl, host, port, listener_accepted, opened, &opened->below, text);
@@ -512,9 +512,9 @@ static void guarded_set_handlers(struct connection *connection, const struct con
 static void guarded_close(struct connection *connection)
 {
     struct link *link = link_of(connection);
-    if (link->below != NULL) {
+    if (link->below != nullptr) {
         link->tls->below->close(link->below);
-        link->below = NULL;
+        link->below = nullptr;
     }
     if (!link->is_busy) {
         link_free(link);
@@ -527,7 +527,7 @@ static bool guarded_proves(const struct connection *connection, const char *name
     unsigned n = 0;
     const gnutls_datum_t *chain = gnutls_certificate_get_peers(link->session, &n);
     gnutls_x509_crt_t certificate;
-    if (chain == NULL || n == 0 || gnutls_x509_crt_init(&certificate) != 0) {
+    if (chain == nullptr || n == 0 || gnutls_x509_crt_init(&certificate) != 0) {
         return false;
     }
     bool is_its = gnutls_x509_crt_import(certificate, &chain[0], GNUTLS_X509_FMT_DER) == 0 &&
@@ -550,7 +550,7 @@ enum error network_tls_open(const struct network *below, const struct network_tl
         return failed;
     }
     struct network_tls *opened = calloc(1, sizeof *opened);
-    CHECK(opened != NULL);
+    CHECK(opened != nullptr);
     opened->below = below;
     opened->identity = identity;
     *network = (struct network){
@@ -593,7 +593,7 @@ enum error network_tls_check(const struct network_tls *tls, struct error_text *t
 
 void network_tls_close(struct network_tls *tls)
 {
-    if (tls != NULL) {
+    if (tls != nullptr) {
         identity_let_go(tls->identity);
         free(tls);
     }

@@ -41,7 +41,7 @@ void connection_release(struct connection *connection)
 {
     if (connection->done && connection->held == 0) {
         struct network_uv *network = connection->network;
-        if (connection->addresses != NULL) {
+        if (connection->addresses != nullptr) {
             uv_freeaddrinfo(connection->addresses);
         }
         free(connection);
@@ -52,7 +52,7 @@ void connection_release(struct connection *connection)
 struct connection *network_connection_new(struct network_uv *network)
 {
     struct connection *connection = calloc(1, sizeof *connection);
-    CHECK(connection != NULL);
+    CHECK(connection != nullptr);
     connection->network = network;
     network->open++;
     CHECK(uv_timer_init(network->loop, &connection->timer) == 0);
@@ -111,7 +111,7 @@ void connection_configure(int fd)
         {IPPROTO_TCP, TCP_KEEPCNT, 3},
         {IPPROTO_TCP, TCP_NOTSENT_LOWAT, NETWORK_NOT_SENT_BYTES},
     };
-    for (size_t i = 0; i < sizeof settings / sizeof settings[0]; i++) {
+    for (size_t i = 0; i < _Countof(settings); i++) {
         (void)setsockopt(fd, settings[i].level, settings[i].name, &settings[i].value, sizeof settings[i].value);
     }
 }
@@ -205,7 +205,7 @@ static void network_uv_send(struct connection *connection, const void *bytes, si
         return;
     }
     struct pending_write *pending = malloc(sizeof *pending + len);
-    CHECK(pending != NULL);
+    CHECK(pending != nullptr);
     pending->request.data = pending;
     pending->len = len;
     memcpy(pending->bytes, rest, len);
@@ -258,7 +258,7 @@ void network_release(struct network_uv *network)
 void network_uv_open(struct network *network, uv_loop_t *loop)
 {
     struct network_uv *impl = calloc(1, sizeof *impl);
-    CHECK(impl != NULL);
+    CHECK(impl != nullptr);
     impl->loop = loop;
     CHECK(uv_timer_init(loop, &impl->anchor) == 0);
     impl->anchor.data = impl;

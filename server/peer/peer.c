@@ -16,8 +16,8 @@
 
 static char *text_copy(const char *text)
 {
-    char *copy = strdup(text == NULL ? "" : text);
-    CHECK(copy != NULL);
+    char *copy = strdup(text == nullptr ? "" : text);
+    CHECK(copy != nullptr);
     return copy;
 }
 
@@ -63,12 +63,12 @@ void set_leave(struct peer_set *set)
     if (--set->depth > 0) {
         return;
     }
-    while (set->dead_streams != NULL) {
+    while (set->dead_streams != nullptr) {
         struct stream *stream = set->dead_streams;
         set->dead_streams = stream->next;
         stream_free(stream);
     }
-    while (set->dead_peers != NULL) {
+    while (set->dead_peers != nullptr) {
         struct peer *peer = set->dead_peers;
         set->dead_peers = peer->next;
         peer_free(peer);
@@ -87,7 +87,7 @@ enum error peer_set_open(const struct peer_set_options *options, struct peer_set
                          options->cluster_key.len, AUTH_KEY_BYTES_MIN);
     }
     struct peer_set *opened = calloc(1, sizeof *opened);
-    CHECK(opened != NULL);
+    CHECK(opened != nullptr);
     opened->options = *options;
     opened->name = text_copy(options->name);
     opened->http_address = text_copy(options->http_address);
@@ -113,7 +113,7 @@ enum error peer_set_open(const struct peer_set_options *options, struct peer_set
     /* Clear the pointers into the caller's memory. The set has its own copies of the keys. */
     opened->options.cluster_key = (struct slice){0};
     opened->options.cluster_key_also = (struct slice){0};
-    opened->options.listen_host = NULL;
+    opened->options.listen_host = nullptr;
     *set = opened;
     return ERROR_NONE;
 }
@@ -124,10 +124,10 @@ void peer_set_close(struct peer_set *set)
     CHECK(!set->closed);
     set->closed = true;
     set->options.network->listener_close(set->listener);
-    while (set->peers != NULL) {
+    while (set->peers != nullptr) {
         peer_remove(set->peers);
     }
-    while (set->streams != NULL) {
+    while (set->streams != nullptr) {
         stream_close(set->streams);
     }
     set_leave(set);
@@ -140,12 +140,12 @@ uint16_t peer_set_port(const struct peer_set *set)
 
 struct peer *set_find(struct peer_set *set, struct slice name)
 {
-    for (struct peer *peer = set->peers; peer != NULL; peer = peer->next) {
+    for (struct peer *peer = set->peers; peer != nullptr; peer = peer->next) {
         if (slice_equal(slice_of(peer->name), name)) {
             return peer;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void peer_set_node_id(struct peer_set *set, uint64_t node_id)
@@ -166,13 +166,13 @@ void peer_set_join(struct peer_set *set, const uint8_t cluster_id[16])
     set_enter(set);
     set->joined = true;
     memcpy(set->cluster_id, cluster_id, sizeof set->cluster_id);
-    for (struct stream *stream = set->streams, *next; stream != NULL; stream = next) {
+    for (struct stream *stream = set->streams, *next; stream != nullptr; stream = next) {
         next = stream->next;
         if (stream->founding) {
             stream_close(stream);
         }
     }
-    for (struct peer *peer = set->peers; peer != NULL; peer = peer->next) {
+    for (struct peer *peer = set->peers; peer != nullptr; peer = peer->next) {
         peer_forget_question(peer);
         peer_dial(peer);
     }
@@ -188,7 +188,7 @@ static bool peer_has_reason_to_dial(const struct peer *peer)
 
 void peer_dial(struct peer *peer)
 {
-    if (peer->outbound != NULL || !peer_has_reason_to_dial(peer)) {
+    if (peer->outbound != nullptr || !peer_has_reason_to_dial(peer)) {
         return;
     }
     loop_timer_stop(peer->set->options.loop, peer->dial_timer);
@@ -202,7 +202,7 @@ static void peer_timer_fired(void *arg)
     struct peer *peer = arg;
     struct peer_set *set = peer->set;
     set_enter(set);
-    if (peer->outbound == NULL) {
+    if (peer->outbound == nullptr) {
         peer_dial(peer);
     } else if (peer->outbound->founding && peer->outbound->state == STREAM_UP) {
         stream_ask(peer->outbound);
@@ -229,7 +229,7 @@ void peer_outbound_answered(struct peer *peer)
 static bool peer_outbound_is_stale(const struct peer *peer, const uint8_t run_id[16])
 {
     const struct stream *outbound = peer->outbound;
-    return outbound != NULL && outbound->state == STREAM_UP && !outbound->founding &&
+    return outbound != nullptr && outbound->state == STREAM_UP && !outbound->founding &&
            memcmp(peer->outbound_run_id, run_id, sizeof peer->outbound_run_id) != 0;
 }
 
@@ -241,7 +241,7 @@ void peer_seen_alive(struct peer *peer, const uint8_t run_id[16])
         return;
     }
     /* An unfinished handshake may be with a process that has died, so give it little time, and redial if it fails. */
-    if (peer->outbound != NULL && peer->outbound->state != STREAM_UP) {
+    if (peer->outbound != nullptr && peer->outbound->state != STREAM_UP) {
         peer->redial_wanted = true;
         stream_hurry(peer->outbound);
         return;
@@ -250,7 +250,7 @@ void peer_seen_alive(struct peer *peer, const uint8_t run_id[16])
     uint64_t since_ms = loop_mono_ms(loop) - peer->dialled_ms;
     if (since_ms >= PEER_BACKOFF_MIN_MS) {
         peer_dial(peer);
-    } else if (peer->outbound == NULL) { /* the last dial failed just now: keep the minimum interval between dials */
+    } else if (peer->outbound == nullptr) { /* the last dial failed just now: keep the minimum interval between dials */
         loop_timer_start(loop, peer->dial_timer, PEER_BACKOFF_MIN_MS - since_ms);
     }
 }
@@ -260,7 +260,7 @@ void peer_redial(struct peer *peer)
     /* Dial the host name, because a refusal at the last seen IP address (peer_hint.c) doesn't prove that the peer is
      * gone. */
     peer->dials_hint_next = false;
-    if (peer->outbound == NULL) {
+    if (peer->outbound == nullptr) {
         peer_dial(peer);
     } else if (peer->outbound->state != STREAM_OPENING) {
         peer->redial_wanted = true; /* if the peer is gone, this connection will close shortly too */
@@ -272,9 +272,9 @@ void peer_redial(struct peer *peer)
 struct peer *peer_add(struct peer_set *set, const char *name, const char *host, uint16_t port,
                       const uint8_t *incarnation, void *data)
 {
-    CHECK(set_find(set, slice_of(name)) == NULL && strcmp(name, set->name) != 0);
+    CHECK(set_find(set, slice_of(name)) == nullptr && strcmp(name, set->name) != 0);
     struct peer *peer = calloc(1, sizeof *peer);
-    CHECK(peer != NULL);
+    CHECK(peer != nullptr);
     peer->set = set;
     peer->data = data;
     peer->name = text_copy(name);
@@ -286,11 +286,11 @@ struct peer *peer_add(struct peer_set *set, const char *name, const char *host, 
     peer->dial_timer = loop_timer_open(set->options.loop, peer_timer_fired, peer);
     sending_init(peer);
     peer->next = set->peers;
-    if (set->peers != NULL) {
+    if (set->peers != nullptr) {
         set->peers->previous = peer;
     }
     set->peers = peer;
-    if (incarnation != NULL) {
+    if (incarnation != nullptr) {
         peer_set_incarnation(peer, incarnation);
     }
     return peer;
@@ -298,7 +298,7 @@ struct peer *peer_add(struct peer_set *set, const char *name, const char *host, 
 
 static void peer_close_streams(struct peer *peer, bool founding_too)
 {
-    for (struct stream *stream = peer->set->streams, *next; stream != NULL; stream = next) {
+    for (struct stream *stream = peer->set->streams, *next; stream != nullptr; stream = next) {
         next = stream->next;
         if (stream->peer == peer && (founding_too || !stream->founding)) {
             stream_close(stream);
@@ -333,7 +333,7 @@ void peer_set_address(struct peer *peer, const char *host, uint16_t port)
     free(peer->host);
     peer->host = copy;
     peer->port = port;
-    if (peer->outbound != NULL && peer->outbound->state == STREAM_OPENING) {
+    if (peer->outbound != nullptr && peer->outbound->state == STREAM_OPENING) {
         stream_close(peer->outbound);
     }
     peer_dial(peer); /* does nothing if a connection is open: the handshake, not the address, identifies the peer */
@@ -347,8 +347,8 @@ void peer_remove(struct peer *peer)
     peer_close_streams(peer, true);
     sending_close(peer);
     loop_timer_close(set->options.loop, peer->dial_timer);
-    *(peer->previous == NULL ? &set->peers : &peer->previous->next) = peer->next;
-    if (peer->next != NULL) {
+    *(peer->previous == nullptr ? &set->peers : &peer->previous->next) = peer->next;
+    if (peer->next != nullptr) {
         peer->next->previous = peer->previous;
     }
     peer->next = set->dead_peers;
@@ -382,10 +382,10 @@ void *peer_data(const struct peer *peer)
 
 bool peer_is_up(const struct peer *peer)
 {
-    return peer->outbound != NULL && !peer->outbound->founding && peer->outbound->state == STREAM_UP;
+    return peer->outbound != nullptr && !peer->outbound->founding && peer->outbound->state == STREAM_UP;
 }
 
 bool peer_is_inbound_up(const struct peer *peer)
 {
-    return peer->inbound != NULL;
+    return peer->inbound != nullptr;
 }

@@ -69,7 +69,7 @@ struct auth_tagger *auth_open(struct slice key, enum auth_side side, const struc
     buffer_close(&context);
 
     struct auth_tagger *tagger = malloc(sizeof *tagger);
-    CHECK(tagger != NULL);
+    CHECK(tagger != nullptr);
     CHECK(gnutls_hmac_init(&tagger->hmac, GNUTLS_MAC_SHA256, derived, sizeof derived) == 0);
     gnutls_memset(extracted, 0, sizeof extracted);
     gnutls_memset(derived, 0, sizeof derived);
@@ -78,8 +78,8 @@ struct auth_tagger *auth_open(struct slice key, enum auth_side side, const struc
 
 void auth_close(struct auth_tagger *tagger)
 {
-    if (tagger != NULL) {
-        gnutls_hmac_deinit(tagger->hmac, NULL);
+    if (tagger != nullptr) {
+        gnutls_hmac_deinit(tagger->hmac, nullptr);
         free(tagger);
     }
 }

@@ -61,7 +61,7 @@ struct slice framing_body(const uint8_t *frame, bool tagged)
 /* Computes the correct seal of `frame` into `computed`, and returns the seal's length. */
 static size_t framing_compute_seal(const uint8_t *frame, struct framing_seal *seal, uint8_t computed[AUTH_TAG_BYTES])
 {
-    bool tagged = seal->tagger != NULL;
+    bool tagged = seal->tagger != nullptr;
     struct slice header = {.base = frame, .len = FRAMING_HEADER_BYTES};
     struct slice body = framing_body(frame, tagged);
     if (tagged) {

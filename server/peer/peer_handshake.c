@@ -79,7 +79,7 @@ static struct auth_transcript handshake_transcript(const struct stream *stream)
 bool handshake_is_outdated(const struct stream *stream)
 {
     const struct peer *peer = stream->peer;
-    if (peer == NULL) {
+    if (peer == nullptr) {
         return false; /* a stranger has no earlier connection */
     }
     const struct peer_newest *newest = stream->founding ? &peer->newest_founding : &peer->newest;
@@ -103,7 +103,7 @@ static bool hello_may_be_welcome(const struct stream *stream)
 {
     const struct peer_set *set = stream->set;
     const struct frame_hello *hello = &stream->hello;
-    return set->joined && set->options.handlers->stranger != NULL && !stream->dialled && !hello->founding &&
+    return set->joined && set->options.handlers->stranger != nullptr && !stream->dialled && !hello->founding &&
            hello->node_id != 0 && slice_is_present(hello->raft_address);
 }
 
@@ -112,7 +112,7 @@ static bool hello_may_be_welcome(const struct stream *stream)
 static bool hello_misses_us(const struct stream *stream)
 {
     const struct peer_set *set = stream->set;
-    return !set->joined && set->options.handlers->missed != NULL && !stream->dialled && !stream->hello.founding;
+    return !set->joined && set->options.handlers->missed != nullptr && !stream->dialled && !stream->hello.founding;
 }
 
 /* Checks the sender's and the recipient's name in the hello. For an accepted connection, it also looks up
@@ -145,7 +145,7 @@ static bool hello_check_names(struct stream *stream)
         return true;
     }
     stream->peer = set_find(set, hello->name);
-    if (stream->peer == NULL && !hello_may_be_welcome(stream) && !hello_misses_us(stream)) {
+    if (stream->peer == nullptr && !hello_may_be_welcome(stream) && !hello_misses_us(stream)) {
         stream_refuse(stream, NOTE_REFUSED, "%.*s is not a member of this cluster", SLICE_PRINT(hello->name));
         return false;
     }
@@ -168,7 +168,7 @@ struct slice address_host(struct slice address)
 static bool hello_proves(const struct stream *stream, struct slice name)
 {
     char text[LIMIT_ADDRESS_BYTES + 1];
-    if (name.len >= sizeof text || (name.len > 0 && memchr(name.base, 0, name.len) != NULL)) {
+    if (name.len >= sizeof text || (name.len > 0 && memchr(name.base, 0, name.len) != nullptr)) {
         return false;
     }
     (void)snprintf(text, sizeof text, "%.*s", SLICE_PRINT(name));
@@ -181,9 +181,9 @@ static bool hello_proves(const struct stream *stream, struct slice name)
 static bool hello_check_certificate(struct stream *stream)
 {
     const struct peer *peer = stream->peer;
-    struct slice name = peer != NULL ? slice_of(peer->name) : stream->hello.name;
-    struct slice host = peer != NULL ? slice_of(peer->host) : address_host(stream->hello.raft_address);
-    if (stream->set->options.network->proves == NULL || hello_proves(stream, name) || hello_proves(stream, host)) {
+    struct slice name = peer != nullptr ? slice_of(peer->name) : stream->hello.name;
+    struct slice host = peer != nullptr ? slice_of(peer->host) : address_host(stream->hello.raft_address);
+    if (stream->set->options.network->proves == nullptr || hello_proves(stream, name) || hello_proves(stream, host)) {
         return true;
     }
     stream_refuse(stream, NOTE_REFUSED, "its certificate is neither for %.*s nor for %.*s", SLICE_PRINT(name),
@@ -257,7 +257,7 @@ static bool hello_check_stranger(struct stream *stream)
     if (stream->state == STREAM_DEAD) {
         return false;
     }
-    stream->peer = NULL;
+    stream->peer = nullptr;
     if (verdict == PEER_STRANGER_WELCOME) {
         return true;
     }
@@ -278,7 +278,7 @@ static void handshake_end_foreign(struct stream *stream)
 {
     struct peer_set *set = stream->set;
     stream_fail(stream, PEER_END_BROKEN);
-    if (set->options.handlers->foreign != NULL) {
+    if (set->options.handlers->foreign != nullptr) {
         set->options.handlers->foreign(set->options.arg, &stream->hello);
     }
 }
@@ -287,7 +287,7 @@ static void handshake_end_foreign(struct stream *stream)
  * authenticated it. With only a cluster key, the acceptor leaves the connection open for the dialler's proof. */
 static void hello_refuse_foreign(struct stream *stream)
 {
-    bool needs_proof = set_is_keyed(stream->set) && stream->set->options.network->proves == NULL;
+    bool needs_proof = set_is_keyed(stream->set) && stream->set->options.network->proves == nullptr;
     stream_note_refusal(stream, NOTE_REFUSED, "it belongs to another cluster");
     if (stream->state == STREAM_DEAD) {
         return;
@@ -335,7 +335,7 @@ static bool hello_check_cluster(struct stream *stream)
         hello_refuse_foreign(stream);
         return false;
     }
-    bool is_known = peer != NULL && peer->has_incarnation &&
+    bool is_known = peer != nullptr && peer->has_incarnation &&
                     memcmp(hello->incarnation, peer->incarnation, sizeof hello->incarnation) == 0;
     if (!is_known && hello_may_be_welcome(stream)) {
         return hello_check_stranger(stream);
@@ -414,17 +414,17 @@ static void handshake_end(struct stream *stream)
     if (stream->dialled && stream->hello.removed) {
         struct peer *peer = stream->peer;
         stream_fail(stream, PEER_END_BROKEN);
-        if (handlers->removed != NULL && !set->closed) {
+        if (handlers->removed != nullptr && !set->closed) {
             handlers->removed(set->options.arg, peer);
         }
         return;
     }
-    if (stream->peer == NULL) {
+    if (stream->peer == nullptr) {
         stream->peer = handlers->welcome(set->options.arg, &stream->hello);
         if (stream->state == STREAM_DEAD) {
             return;
         }
-        if (stream->peer == NULL) {
+        if (stream->peer == nullptr) {
             stream_refuse(stream, NOTE_REFUSED, "there is no free peer slot for %.*s", SLICE_PRINT(stream->hello.name));
             return;
         }

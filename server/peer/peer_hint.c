@@ -39,7 +39,7 @@ static struct peer_hint *hint_find(struct peer_set *set, const char *name)
             return &set->hints[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Stores `host` as the peer's hint. Returns true if it replaces a different address. If the table is full, the entry
@@ -48,8 +48,8 @@ static bool hint_store(struct peer *peer, const char host[INET6_ADDRSTRLEN])
 {
     struct peer_set *set = peer->set;
     struct peer_hint *hint = hint_find(set, peer->name);
-    bool has_moved = hint != NULL && strcmp(hint->host, host) != 0;
-    if (hint == NULL) {
+    bool has_moved = hint != nullptr && strcmp(hint->host, host) != 0;
+    if (hint == nullptr) {
         hint = &set->hints[set->hints_added++ % LIMIT_MEMBERS];
         (void)snprintf(hint->name, sizeof hint->name, "%s", peer->name);
     }
@@ -73,7 +73,7 @@ void hints_learn(const struct stream *stream)
     }
     for (size_t i = 0; i < stream->hello.n_hints; i++) {
         struct peer *peer = set_find(stream->set, stream->hello.hints[i].name);
-        if (peer != NULL && peer->inbound == NULL) { /* with an inbound stream, this node has the address first-hand */
+        if (peer != nullptr && peer->inbound == nullptr) { /* with an inbound stream, this node has the address first-hand */
             hint_learn(peer, stream->hello.hints[i].host);
         }
     }
@@ -82,9 +82,9 @@ void hints_learn(const struct stream *stream)
 size_t hints_collect(const struct stream *stream, struct frame_member_address hints[LIMIT_MEMBERS])
 {
     size_t n = 0;
-    for (struct peer *peer = stream->set->peers; peer != NULL && n < LIMIT_MEMBERS; peer = peer->next) {
+    for (struct peer *peer = stream->set->peers; peer != nullptr && n < LIMIT_MEMBERS; peer = peer->next) {
         const struct peer_hint *hint = hint_find(stream->set, peer->name);
-        if (peer != stream->peer && peer->inbound != NULL && hint != NULL) {
+        if (peer != stream->peer && peer->inbound != nullptr && hint != nullptr) {
             hints[n++] = (struct frame_member_address){.name = slice_of(hint->name), .host = slice_of(hint->host)};
         }
     }
@@ -93,7 +93,7 @@ size_t hints_collect(const struct stream *stream, struct frame_member_address hi
 
 const char *hint_for_dial(struct peer *peer)
 {
-    const struct peer_hint *hint = peer->dials_hint_next ? hint_find(peer->set, peer->name) : NULL;
-    peer->dials_hint_next = hint == NULL;
-    return hint != NULL ? hint->host : NULL;
+    const struct peer_hint *hint = peer->dials_hint_next ? hint_find(peer->set, peer->name) : nullptr;
+    peer->dials_hint_next = hint == nullptr;
+    return hint != nullptr ? hint->host : nullptr;
 }

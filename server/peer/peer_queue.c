@@ -100,7 +100,7 @@ size_t queue_bytes(const struct queue *queue)
 
 static struct queue_lane *queue_choose(struct queue *queue)
 {
-    if (queue->current != NULL) {
+    if (queue->current != nullptr) {
         return queue->current;
     }
     for (int i = 0; i < QUEUE_CLASSES; i++) {
@@ -108,18 +108,18 @@ static struct queue_lane *queue_choose(struct queue *queue)
             return &queue->lanes[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct slice queue_next(struct queue *queue, size_t room, struct framing_seal *seal)
 {
     struct queue_lane *lane = queue_choose(queue);
-    if (lane == NULL || room == 0) {
+    if (lane == nullptr || room == 0) {
         return (struct slice){0};
     }
     /* Seal only the frames that begin within `room`, so at most the tail of the last one stays behind. A later call
      * returns that tail without sealing more frames, so that a higher class can go next. */
-    while (queue->current == NULL && lane->sealed - lane->head < room && lane->sealed < lane->bytes.len) {
+    while (queue->current == nullptr && lane->sealed - lane->head < room && lane->sealed < lane->bytes.len) {
         uint8_t *frame = lane->bytes.base + lane->sealed;
         framing_seal_next(frame, seal);
         lane->sealed += framing_bytes(frame, queue->tagged);
@@ -152,10 +152,10 @@ static void lane_compact(struct queue_lane *lane)
 void queue_left(struct queue *queue, size_t len)
 {
     struct queue_lane *lane = queue->current;
-    CHECK(lane != NULL && len <= lane->sealed - lane->head);
+    CHECK(lane != nullptr && len <= lane->sealed - lane->head);
     lane->head += len;
     if (lane->head == lane->sealed) {
-        queue->current = NULL;
+        queue->current = nullptr;
     }
     lane_compact(lane);
 }

@@ -111,9 +111,9 @@ void sending_close(struct peer *peer)
 {
     sending_reset(peer);
     loop_timer_close(peer->set->options.loop, peer->defer_timer);
-    peer->defer_timer = NULL;
+    peer->defer_timer = nullptr;
     loop_timer_close(peer->set->options.loop, peer->stall_timer);
-    peer->stall_timer = NULL;
+    peer->stall_timer = nullptr;
 }
 
 void sending_flush(struct peer *peer)
@@ -184,7 +184,7 @@ size_t peer_queued(const struct peer *peer)
 
 void peer_set_flush(struct peer_set *set)
 {
-    for (struct peer *peer = set->peers; peer != NULL; peer = peer->next) {
+    for (struct peer *peer = set->peers; peer != nullptr; peer = peer->next) {
         sending_flush(peer);
     }
 }

@@ -23,12 +23,12 @@ static const struct connection_handlers stream_handlers;
 static struct stream *stream_new(struct peer_set *set)
 {
     struct stream *stream = calloc(1, sizeof *stream);
-    CHECK(stream != NULL);
+    CHECK(stream != nullptr);
     stream->set = set;
     stream->patience_ms = LIMIT_PEER_HANDSHAKE_MS;
     arena_init(&stream->hello_arena, 64 * LIMIT_FRAME_HANDSHAKE_BYTES);
     stream->previous = set->last_stream;
-    *(set->last_stream == NULL ? &set->streams : &set->last_stream->next) = stream;
+    *(set->last_stream == nullptr ? &set->streams : &set->last_stream->next) = stream;
     set->last_stream = stream;
     return stream;
 }
@@ -36,8 +36,8 @@ static struct stream *stream_new(struct peer_set *set)
 static void stream_unlink(struct stream *stream)
 {
     struct peer_set *set = stream->set;
-    *(stream->previous == NULL ? &set->streams : &stream->previous->next) = stream->next;
-    *(stream->next == NULL ? &set->last_stream : &stream->next->previous) = stream->previous;
+    *(stream->previous == nullptr ? &set->streams : &stream->previous->next) = stream->next;
+    *(stream->next == nullptr ? &set->last_stream : &stream->next->previous) = stream->previous;
 }
 
 static void stream_forget_handshake(struct stream *stream)
@@ -75,7 +75,7 @@ enum stream_part { PART_NONE, PART_OUTBOUND, PART_INBOUND, PART_FOUNDING };
 static enum stream_part stream_part(const struct stream *stream)
 {
     const struct peer *peer = stream->peer;
-    if (peer == NULL || stream->state == STREAM_DEAD) {
+    if (peer == nullptr || stream->state == STREAM_DEAD) {
         return PART_NONE;
     }
     return stream == peer->outbound           ? PART_OUTBOUND
@@ -92,23 +92,23 @@ void stream_close(struct stream *stream)
     }
     switch (stream_part(stream)) {
     case PART_OUTBOUND:
-        stream->peer->outbound = NULL;
+        stream->peer->outbound = nullptr;
         sending_reset(stream->peer);
         break;
     case PART_INBOUND:
-        stream->peer->inbound = NULL;
+        stream->peer->inbound = nullptr;
         break;
     case PART_FOUNDING:
-        stream->peer->founding_inbound = NULL;
+        stream->peer->founding_inbound = nullptr;
         break;
     case PART_NONE:
         break;
     }
     stream_leave_handshake(stream);
     loop_timer_close(set->options.loop, stream->timer);
-    if (stream->connection != NULL) {
+    if (stream->connection != nullptr) {
         set->options.network->close(stream->connection);
-        stream->connection = NULL;
+        stream->connection = nullptr;
     }
     stream->state = STREAM_DEAD;
     stream_unlink(stream);
@@ -145,7 +145,7 @@ void stream_note_refusal(struct stream *stream, enum note_cause cause, const cha
     if (stream->dialled) {
         set_note(set, cause, slice_of(peer->name), "closed the connection to %s at %s port %u: %s", peer->name,
                  stream->hinted ? "its last seen address," : peer->host, (unsigned)peer->port, why);
-    } else if (peer != NULL) {
+    } else if (peer != nullptr) {
         set_note(set, cause, slice_of(peer->name), "closed the connection of %s from %s: %s", peer->name,
                  stream->remote, why);
     } else {
@@ -181,7 +181,7 @@ static void stream_note_dial(struct stream *stream, enum connection_end end)
 static void stream_note_untrusted(struct stream *stream, const char *why)
 {
     struct peer *peer = stream->peer;
-    if (peer == NULL) {
+    if (peer == nullptr) {
         set_note(stream->set, NOTE_REFUSED, slice_of(stream->remote), "rejected a connection from %s: %s",
                  stream->remote, why);
     } else if (!stream->hinted &&
@@ -208,7 +208,7 @@ static void stream_closed(void *arg, enum connection_end end)
                  "%s at %s port %u closed our connection during the handshake: see its log for the reason",
                  stream->peer->name, stream->peer->host, (unsigned)stream->peer->port);
     }
-    stream->connection = NULL;
+    stream->connection = nullptr;
     bool gone = end == CONNECTION_END_OF_FILE || end == CONNECTION_RESET;
     stream_finish(stream, gone ? PEER_END_OF_FILE : PEER_END_BROKEN, end == CONNECTION_REFUSED && !stream->hinted);
     set_leave(set);
@@ -249,7 +249,7 @@ struct stream *stream_dial(struct peer *peer)
     stream->timer = loop_timer_open(set->options.loop, stream_timed_out, stream);
     const struct network *network = set->options.network;
     const char *hint = hint_for_dial(peer);
-    stream->hinted = hint != NULL;
+    stream->hinted = hint != nullptr;
     stream->connection =
         network->dial(network->impl, stream->hinted ? hint : peer->host, peer->port, &stream_handlers, stream);
     return stream;
@@ -269,7 +269,7 @@ static void stream_opened(void *arg)
  * connections mostly displaces its own, because a member's handshake takes only a round trip or two. */
 static void set_make_room(struct peer_set *set)
 {
-    for (struct stream *stream = set->streams; stream != NULL && set->half_open >= LIMIT_PEER_HALF_OPEN;
+    for (struct stream *stream = set->streams; stream != nullptr && set->half_open >= LIMIT_PEER_HALF_OPEN;
          stream = stream->next) {
         if (stream->half_open) {
             stream_refuse(stream, NOTE_SILENT, "it was the oldest of %u unfinished handshakes", LIMIT_PEER_HALF_OPEN);
@@ -324,7 +324,7 @@ void stream_come_up(struct stream *stream)
         newest->known = true;
         newest->connection_number = stream->hello.connection_number;
         memcpy(newest->run_id, stream->hello.run_id, sizeof newest->run_id);
-        if (*part != NULL) {
+        if (*part != nullptr) {
             stream_fail(*part, PEER_END_REPLACED);
         }
         if (stream->state == STREAM_UP) { /* otherwise the `inbound_down` handler has removed the peer */
@@ -354,13 +354,13 @@ static void stream_send_scratch(struct stream *stream)
 
 void stream_send(struct stream *stream, enum frame_kind kind, struct slice body)
 {
-    framing_append_body(kind, body, stream->sending.tagger != NULL, &stream->set->scratch);
+    framing_append_body(kind, body, stream->sending.tagger != nullptr, &stream->set->scratch);
     stream_send_scratch(stream);
 }
 
 void stream_send_frame(struct stream *stream, const struct frame *frame)
 {
-    framing_append(frame, stream->sending.tagger != NULL, &stream->set->scratch);
+    framing_append(frame, stream->sending.tagger != nullptr, &stream->set->scratch);
     stream_send_scratch(stream);
 }
 
@@ -468,12 +468,12 @@ static size_t stream_frame_bytes(struct stream *stream, const uint8_t *bytes, si
         stream_refuse(stream, NOTE_FRAME, "a %s is not expected here", frame_kind_name(header.kind));
         return 0;
     }
-    return FRAMING_HEADER_BYTES + framing_seal_bytes(stream->receiving.tagger != NULL) + header.body_bytes;
+    return FRAMING_HEADER_BYTES + framing_seal_bytes(stream->receiving.tagger != nullptr) + header.body_bytes;
 }
 
 static void stream_take_whole(struct stream *stream, const uint8_t *bytes)
 {
-    bool tagged = stream->receiving.tagger != NULL;
+    bool tagged = stream->receiving.tagger != nullptr;
     if (!framing_check(bytes, &stream->receiving)) {
         stream_refuse(stream, NOTE_FRAME,
                       tagged ? "a frame that was altered, replayed or reordered in transit"

@@ -37,7 +37,7 @@ const char *advice_verb_name(enum advice_verb verb)
 
 bool advice_verb_parse(struct slice name, enum advice_verb *verb)
 {
-    for (size_t i = 0; i < sizeof verbs / sizeof verbs[0]; i++) {
+    for (size_t i = 0; i < _Countof(verbs); i++) {
         if (slice_equal(name, slice_of(verbs[i]))) {
             *verb = (enum advice_verb)i;
             return true;
@@ -74,7 +74,7 @@ void advised_action_visit_options(const struct advised_action *action,
         {"purge", action->purge, {0}},
         {"seen", action->has_seen, slice_of(seen)},
     };
-    for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
+    for (size_t i = 0; i < _Countof(options); i++) {
         if (options[i].is_set) {
             visit(arg, options[i].name, options[i].value);
         }
@@ -137,7 +137,7 @@ static struct advised_action advice_copy_action(struct advice *advice, struct ad
 {
     struct slice *texts[] = {&action.job,     &action.host,   &action.group, &action.node,
                              &action.without, &action.prefix, &action.reason};
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         *texts[i] = arena_copy(&advice->texts, *texts[i]);
     }
     return action;

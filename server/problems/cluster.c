@@ -49,10 +49,10 @@ static void cluster_add_capacity(const struct lock_table *table, enum capacity c
     }
     struct problem *entry;
     if (permille >= CAPACITY_FULL_PERMILLE) {
-        entry = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(NULL), capacities[capacity].problem_code);
+        entry = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(nullptr), capacities[capacity].problem_code);
         buffer_printf(&entry->text, "The cluster has reached its limit on %s, so ", capacities[capacity].subject);
     } else {
-        entry = problem_list_add_note(list, PROBLEM_OF_CLUSTER, slice_of(NULL), capacities[capacity].note_code);
+        entry = problem_list_add_note(list, PROBLEM_OF_CLUSTER, slice_of(nullptr), capacities[capacity].note_code);
         buffer_printf(&entry->text, "The cluster has used %u%% of its limit on %s. At the limit, ",
                       (unsigned)(permille / 10), capacities[capacity].subject);
     }
@@ -63,7 +63,7 @@ static void cluster_add_capacity(const struct lock_table *table, enum capacity c
 void cluster_add_problems(const struct lock_table *table, struct problem_list *list)
 {
     if (status_is_restored(table)) {
-        struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(NULL), "restored");
+        struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(nullptr), "restored");
         problem->alert_after_ms = 0;
         buffer_printf(&problem->text, "No job starts, because the cluster was restored from a backup. End the pause "
                                       "once no job of the old cluster is running.");
@@ -100,7 +100,7 @@ void cluster_add_notifier_problem(const struct notifier_fault *fault, struct pro
 void cluster_add_truncation(struct problem_list *list)
 {
     list->is_truncated = true;
-    struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(NULL), "list_truncated");
+    struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(nullptr), "list_truncated");
     buffer_printf(&problem->text, "Not all hosts or notifiers were checked, because there are too many to list.");
     advice_set(&problem->advice, (struct advised_action){.verb = ADVISE_HOSTS});
 }
@@ -118,7 +118,7 @@ void cluster_note_old_freeze(struct slice name, const struct freeze_view *freeze
         advice_set(&note->advice, (struct advised_action){ADVISE_UNDRAIN, .host = name});
     } else {
         note = problem_list_add_note(list, PROBLEM_OF_JOB, name, "old_pause");
-        bool is_prefix = memchr(name.base, '*', name.len) != NULL;
+        bool is_prefix = memchr(name.base, '*', name.len) != nullptr;
         advice_set(&note->advice, (struct advised_action){is_prefix ? ADVISE_UNFREEZE : ADVISE_RESUME, .job = name});
     }
     note->since_wall_ms = freeze->created_wall_ms;

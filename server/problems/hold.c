@@ -14,20 +14,20 @@ struct hold hold_find(const struct job_status *job, const struct retry_facts *ru
     if (freeze_is_in_force(&job->absent_host_drain)) {
         return (struct hold){&job->absent_host_drain, .job = job->id, .host = job->absent_host.name};
     }
-    if (runner != NULL && freeze_is_in_force(&runner->drain)) {
+    if (runner != nullptr && freeze_is_in_force(&runner->drain)) {
         return hold_of_runner(runner, &runner->drain);
     }
     struct hold inherited = {0};
-    if (parent != NULL && freeze_is_in_force(&parent->hold)) {
+    if (parent != nullptr && freeze_is_in_force(&parent->hold)) {
         inherited = (struct hold){&parent->hold, .job = parent->id, .host = parent->held_host};
     }
-    if (inherited.freeze != NULL && inherited.freeze->is_drain) {
+    if (inherited.freeze != nullptr && inherited.freeze->is_drain) {
         return inherited;
     }
     if (freeze_is_in_force(&job->freeze)) {
         return (struct hold){&job->freeze, .job = job->id};
     }
-    if (runner != NULL && freeze_is_in_force(&runner->pause)) {
+    if (runner != nullptr && freeze_is_in_force(&runner->pause)) {
         return hold_of_runner(runner, &runner->pause);
     }
     return inherited;
@@ -58,7 +58,7 @@ static struct advised_action action_to_show(const struct hold *hold)
     if (prefix.base[prefix.len - 1] == '*') {
         prefix.len--;
     }
-    return (struct advised_action){ADVISE_FREEZES, .job = prefix.len > 0 ? prefix : slice_of(NULL)};
+    return (struct advised_action){ADVISE_FREEZES, .job = prefix.len > 0 ? prefix : slice_of(nullptr)};
 }
 
 /* Whether `action` triggers the job that the hold pauses. */
@@ -85,7 +85,7 @@ static void set_ending_alternative(struct advice *advice, const struct hold *hol
  * forced trigger is preferred to ending a pause, because it leaves the other jobs paused. */
 static void choose_alternative(struct advice *advice, const struct hold *hold, const struct advice *usual)
 {
-    bool has_alternative = usual->purpose != NULL;
+    bool has_alternative = usual->purpose != nullptr;
     if (hold->is_host_away && has_alternative) { /* an absent host would not run the job even without the hold */
         advice_set_alternative(advice, usual->purpose, usual->alternative);
     } else if (usual->has_action && action_can_be_forced(&usual->action, hold)) {
@@ -100,7 +100,7 @@ static void choose_alternative(struct advice *advice, const struct hold *hold, c
 
 void hold_restrict_advice(const struct hold *hold, const struct job_status *job, struct advice *advice)
 {
-    if (hold->freeze == NULL) {
+    if (hold->freeze == nullptr) {
         return;
     }
     struct advice restricted = {0};
@@ -120,7 +120,7 @@ void hold_restrict_advice(const struct hold *hold, const struct job_status *job,
 
 void hold_describe(const struct hold *hold, const struct job_status *job, struct buffer *text)
 {
-    if (hold->freeze == NULL || job->state == JOB_PAUSED) { /* the cause of a paused job already describes the pause */
+    if (hold->freeze == nullptr || job->state == JOB_PAUSED) { /* the cause of a paused job already describes the pause */
         return;
     }
     if (hold->freeze->is_drain) {
@@ -133,7 +133,7 @@ void hold_describe(const struct hold *hold, const struct job_status *job, struct
         buffer_printf(text, " The job %.*s is paused ", SLICE_PRINT(hold->job));
     }
     append_actor_and_reason(text, hold->freeze);
-    if (strchr(".!?", text->base[text->len - 1]) == NULL) {
+    if (strchr(".!?", text->base[text->len - 1]) == nullptr) {
         buffer_printf(text, ".");
     }
 }

@@ -8,16 +8,16 @@
 
 static void add_down_host(struct problem_list *list, const struct host_facts *host)
 {
-    const struct agent_image *deciding = NULL;
-    const struct agent_facts *down = NULL;
+    const struct agent_image *deciding = nullptr;
+    const struct agent_facts *down = nullptr;
     for (const struct agent_facts *agent = host->agents; agent < host->agents + host->n_agents; agent++) {
         deciding = agent_deciding(deciding, agent->image);
         if (agent->image->state == AGENT_DOWN &&
-            (down == NULL || agent_deciding(down->image, agent->image) == agent->image)) {
+            (down == nullptr || agent_deciding(down->image, agent->image) == agent->image)) {
             down = agent;
         }
     }
-    if (down == NULL || host->is_idle) {
+    if (down == nullptr || host->is_idle) {
         return;
     }
     bool is_down = deciding->state == AGENT_DOWN;
@@ -60,7 +60,7 @@ static void add_rejection(struct problem_list *list, const struct agent_facts *f
     }
     buffer_printf(&problem->text, "Agent %.*s has rejected its file, and %s. %.*s", SLICE_PRINT(agent->name),
                   agent->state == AGENT_UP ? "keeps its previous jobs" : "is not running", SLICE_PRINT(text));
-    bool is_sentence = text.len > 0 && strchr(".?", text.base[text.len - 1]) != NULL;
+    bool is_sentence = text.len > 0 && strchr(".?", text.base[text.len - 1]) != nullptr;
     buffer_printf(&problem->text, "%s Fix the file, check it with `baton agent --check`, and %s the agent.",
                   is_sentence ? "" : ".", agent->state == AGENT_UP ? "reload" : "start");
     if (agent->state != AGENT_UP) {

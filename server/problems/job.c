@@ -38,7 +38,7 @@ static struct slice find_outage(const struct problem_list *list, bool is_result_
             return buffer_slice(&problem->name);
         }
     }
-    return slice_of(NULL);
+    return slice_of(nullptr);
 }
 
 void job_add_problem(const struct job_status *job, struct problem_list *list)
@@ -51,8 +51,8 @@ void job_add_problem(const struct job_status *job, struct problem_list *list)
     problem->text = text;
     problem->since_wall_ms = job->since_wall_ms;
     problem->is_result_unknown = job_result_is_unknown(job);
-    problem->is_acknowledged = job->ack != NULL;
-    if (job->ack != NULL) {
+    problem->is_acknowledged = job->ack != nullptr;
+    if (job->ack != nullptr) {
         buffer_append_slice(&problem->ack_causes, job->ack->causes);
     }
     problem->advice = job_advice(job);
@@ -201,7 +201,7 @@ void job_add_notes(const struct job_status *job, struct problem_list *list)
     if (job->notes.outlived_lock.duration_ms != 0) {
         note_outlived_lock(job, list);
     }
-    if (job->notes.skipping != NULL) {
+    if (job->notes.skipping != nullptr) {
         note_skipping_hosts(job, list);
     }
     if (job->notes.closed_s != 0) {

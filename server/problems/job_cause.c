@@ -54,7 +54,7 @@ static const char *const participant_phrases[FIRING_REASONS] = {
 static struct slice halting_host(const struct job_status *job)
 {
     if (!job_missed_for(job, FIRING_REASON_HALTED)) {
-        return slice_of(NULL);
+        return slice_of(nullptr);
     }
     const struct slice recorded = job->history.problem.view.cause.halting_host;
     return recorded.len > 0 ? recorded : job->halt.host;
@@ -197,7 +197,7 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
                          : record->state == FIRING_OPEN ? "cannot start because its stage command fails"
                                                         : "was missed because its stage command failed";
     if (slice_is_present(job->constraints.job) && !firing_reason_is_failure(record->reason)) {
-        phrase = participant_phrases[record->reason] != NULL ? participant_phrases[record->reason] : phrase;
+        phrase = participant_phrases[record->reason] != nullptr ? participant_phrases[record->reason] : phrase;
         buffer_printf(text, "%s on %.*s %s", subject, SLICE_PRINT(record->holder), phrase);
     } else if (slice_is_present(record->holder) && record->reason != FIRING_REASON_NONE) {
         buffer_printf(text, "%s %s on %.*s", subject, phrase, SLICE_PRINT(record->holder));

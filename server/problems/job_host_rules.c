@@ -81,12 +81,12 @@ static const struct retry_facts *missing_host(const struct job_status *job)
         return &job->cause.retry;
     }
     if (!halting->is_away || job->state == JOB_STUCK || is_halted_by_other_job(job)) {
-        return NULL;
+        return nullptr;
     }
     /* A job in the state `no_host` may have lost its last host during that host's turn. Only `job->halt` shows this,
      * and is_halted() returns false in that state, so it is checked separately. */
     bool died_in_turn = slice_equal(job->halt.job, job->id) && halting->is_unfinished;
-    return is_halted(job) || died_in_turn ? halting : NULL;
+    return is_halted(job) || died_in_turn ? halting : nullptr;
 }
 
 static struct advised_action going_on_without(const struct retry_facts *missing)
@@ -97,7 +97,7 @@ static struct advised_action going_on_without(const struct retry_facts *missing)
 static bool host_died_in_turn(const struct job_status *job)
 {
     const struct retry_facts *missing = missing_host(job);
-    return missing != NULL && missing->is_unfinished && missing->has_agent;
+    return missing != nullptr && missing->is_unfinished && missing->has_agent;
 }
 
 /* Advises a trigger for the host that died in its turn. The trigger waits until that host returns, and the other hosts
@@ -111,7 +111,7 @@ static void advise_retry_of_dead_host(struct advice *advice, const struct job_st
 
 static bool host_is_missing(const struct job_status *job)
 {
-    return missing_host(job) != NULL;
+    return missing_host(job) != nullptr;
 }
 
 /* Advises looking at the missing host, which the operator should start. Going on without the host is only the
@@ -135,13 +135,13 @@ static const struct retry_facts *host_to_retry(const struct job_status *job)
     if (host_died_in_turn(job)) {
         return missing_host(job);
     }
-    return job->state == JOB_FAILING && !host_is_missing(job) ? &job->cause.retry : NULL;
+    return job->state == JOB_FAILING && !host_is_missing(job) ? &job->cause.retry : nullptr;
 }
 
 static bool canary_is_missing(const struct job_status *job)
 {
     const struct retry_facts *retry = host_to_retry(job);
-    return retry != NULL && slice_is_present(retry->missing_canary);
+    return retry != nullptr && slice_is_present(retry->missing_canary);
 }
 
 /* Advises looking at the canary, an absent host of an earlier stage. Triggering the host that has to run again is not
@@ -245,7 +245,7 @@ static void advise_for_hidden_host(struct advice *advice, const struct job_statu
 static void advise_status_of_halted_job(struct advice *advice, const struct job_status *job)
 {
     bool is_hidden = !slice_is_present(job->halt.retry.job);
-    advice_set(advice, (struct advised_action){ADVISE_STATUS, .job = is_hidden ? slice_of(NULL) : job->halt.job});
+    advice_set(advice, (struct advised_action){ADVISE_STATUS, .job = is_hidden ? slice_of(nullptr) : job->halt.job});
 }
 
 static bool halting_host_has_agent(const struct job_status *job)
@@ -383,24 +383,24 @@ const struct rule job_host_rules[] = {
 
 const struct retry_facts *job_find_blocking_host(const struct job_status *job)
 {
-    return host_is_missing(job) ? missing_host(job) : is_halted(job) ? halting_host(job) : NULL;
+    return host_is_missing(job) ? missing_host(job) : is_halted(job) ? halting_host(job) : nullptr;
 }
 
 const struct retry_facts *job_find_runner(const struct job_status *job)
 {
     if (job->state == JOB_PAUSED || job->state == JOB_STUCK || hosts_disagree(job)) {
-        return NULL;
+        return nullptr;
     }
     if (host_is_missing(job)) {
-        return host_died_in_turn(job) ? missing_host(job) : NULL;
+        return host_died_in_turn(job) ? missing_host(job) : nullptr;
     }
     if (is_halted_by_other_job(job)) {
-        return NULL;
+        return nullptr;
     }
     if (is_halted(job)) {
-        return halting_host_has_agent(job) && halting_host(job)->state != RETRY_RUNNING ? halting_host(job) : NULL;
+        return halting_host_has_agent(job) && halting_host(job)->state != RETRY_RUNNING ? halting_host(job) : nullptr;
     }
     const struct retry_facts *retry = &job->cause.retry;
     bool can_run = !retry->is_away && (retry->has_agent || job->cause.kind != CAUSE_HALT);
-    return is_failing(job) && can_run ? retry : NULL;
+    return is_failing(job) && can_run ? retry : nullptr;
 }

@@ -42,14 +42,14 @@ void own_health_collect(const struct health_facts *facts, enum health_audience a
 
 static bool node_is_rebooting(struct node_hosts hosts, struct slice node)
 {
-    return hosts.table != NULL && lock_table_node_is_rebooting(hosts.table, node);
+    return hosts.table != nullptr && lock_table_node_is_rebooting(hosts.table, node);
 }
 
 /* Gives the problem a host and an advised action if it has none. `node` is the node with the fault, whose host is
  * used. */
 static void problem_set_defaults(struct problem *problem, struct node_hosts hosts, struct slice node)
 {
-    if (problem->host.len == 0 && hosts.table != NULL && hosts.are_visible) {
+    if (problem->host.len == 0 && hosts.table != nullptr && hosts.are_visible) {
         problem_set_host(problem, lock_table_node_host(hosts.table, node));
     }
     if (!problem->advice.has_action) {
@@ -88,7 +88,7 @@ static bool is_about_missing_voter(const struct problem *problem, const struct r
 
 static void explain_waiting_reboot(struct problem *problem, struct node_hosts hosts)
 {
-    const struct slice waiting = hosts.table != NULL ? lock_table_host_awaiting_majority(hosts.table) : slice_of(NULL);
+    const struct slice waiting = hosts.table != nullptr ? lock_table_host_awaiting_majority(hosts.table) : slice_of(nullptr);
     if (!slice_is_present(waiting)) {
         return;
     }
@@ -162,7 +162,7 @@ static bool member_misses(const struct replica_status *status, struct slice name
     const struct frame_health_reason missed = {.code = slice_of("member_unreachable"), .node = slice_of(other)};
     for (size_t i = 0; i < status->n_members; i++) {
         if (slice_equal(slice_of(status->members[i].name), name)) {
-            return status->members[i].health != NULL && report_has_reason(status->members[i].health, &missed);
+            return status->members[i].health != nullptr && report_has_reason(status->members[i].health, &missed);
         }
     }
     return false;
@@ -221,7 +221,7 @@ void members_add_all_health(const struct health_facts *facts, struct node_hosts 
     struct listed_reports listed = {{&own.report}, 1};
     for (size_t i = 0; i < facts->status->n_members; i++) {
         const struct replica_member_status *member = &facts->status->members[i];
-        bool is_known = member->is_self || (member->health != NULL && report_is_current(member->health, facts->status));
+        bool is_known = member->is_self || (member->health != nullptr && report_is_current(member->health, facts->status));
         bool is_listed = is_known && !node_is_rebooting(hosts, slice_of(member->name));
         buffer_printf(is_listed ? &list->listed_members : &list->missing_members, "%s\n", member->name);
         if (is_listed && !member->is_self) {

@@ -23,7 +23,7 @@ static struct problem *find_cause(const struct problem_list *list, const struct 
             return cause;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void problem_merge(struct problem *root, struct problem *effect)
@@ -92,11 +92,11 @@ void problem_list_merge(struct problem_list *list)
         }
         struct problem *root = effect;
         struct problem *cause = find_cause(list, root);
-        for (int n = 0; cause != NULL && n < ROOTS_MAX; n++) {
+        for (int n = 0; cause != nullptr && n < ROOTS_MAX; n++) {
             root = cause;
             cause = find_cause(list, root);
         }
-        if (cause == NULL && root != effect) {
+        if (cause == nullptr && root != effect) {
             problem_merge(root, effect);
         }
     }

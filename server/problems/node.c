@@ -42,19 +42,19 @@ static void reasons_collect_blocking(const struct health_facts *facts, struct pr
     if (facts->stopping) {
         reason_add(list, facts->node, "stopping", "This node is shutting down: send requests to another one.");
     }
-    if (status == NULL) {
+    if (status == nullptr) {
         if (!facts->stopping) {
             reason_add(list, facts->node, "starting", "This node is starting: retry in a moment.");
         }
         return;
     }
     bool has_log = status->role != REPLICA_STARTING && status->role != REPLICA_FOUNDING;
-    if (!has_log && status->waiting != NULL) {
+    if (!has_log && status->waiting != nullptr) {
         reason_add(list, facts->node, "waiting", "This node is waiting %s.", status->waiting);
-    } else if (status->leader == NULL) {
-        reason_add(list, NULL, "no_leader",
+    } else if (status->leader == nullptr) {
+        reason_add(list, nullptr, "no_leader",
                    "No leader is known: a majority of the voters must be running and able to reach each other.");
-    } else if (status->waiting != NULL) {
+    } else if (status->waiting != nullptr) {
         reason_add(list, facts->node, "catching_up", "This node is waiting %s.", status->waiting);
     } else if (!status->ready) {
         reason_add(list, facts->node, "catching_up",
@@ -94,8 +94,8 @@ static void reason_add_unreachable(struct problem_list *list, const struct healt
 static void reasons_collect_degrading(const struct health_facts *facts, struct problem_list *list)
 {
     const struct replica_status *status = facts->status;
-    if (status->no_growth && status->leader != NULL) {
-        reason_add(list, NULL, "leader_disk",
+    if (status->no_growth && status->leader != nullptr) {
+        reason_add(list, nullptr, "leader_disk",
                    "The leader %s has exhausted its disk reserve, so new locks are rejected: free disk space there, or "
                    "transfer leadership.",
                    status->leader);
@@ -136,7 +136,7 @@ static void reasons_collect_degrading(const struct health_facts *facts, struct p
                 list, status->members[i].name, "member_rolled_back",
                 "%s restarted with less data than it had stored, as from an old copy: " REPLICA_ROLLED_BACK_ADVICE ".",
                 status->members[i].name);
-        } else if (status->leader != NULL && !status->members[i].reachable) {
+        } else if (status->leader != nullptr && !status->members[i].reachable) {
             reason_add_unreachable(list, facts, &status->members[i]);
         }
     }
@@ -169,7 +169,7 @@ static void reasons_collect_certificates(const struct health_facts *facts, struc
         }
         instant_render(period->until_s, until);
         struct problem *expiry =
-            reason_add(list, role == CERTIFICATE_OF_CA ? NULL : facts->node,
+            reason_add(list, role == CERTIFICATE_OF_CA ? nullptr : facts->node,
                        left_s < 0 ? "certificate_expired" : "certificate_expiring", "%s %s at %s%s: renew it.",
                        names[role], left_s < 0 ? "expired" : "expires", until,
                        left_s < 0 ? ", so new connections fail" : ", and new connections will then fail");
@@ -182,14 +182,14 @@ static void reasons_collect_certificates(const struct health_facts *facts, struc
 static void reasons_collect_clocks(const struct replica_status *status, struct problem_list *list)
 {
     if (status->clock_agreement != REPLICA_CLOCK_MAJORITY) {
-        reason_add(list, NULL, "clock_disagreement",
+        reason_add(list, nullptr, "clock_disagreement",
                    "No majority of the voters agrees on the time of day, so %s: synchronize their clocks (NTP).",
                    status->clock_agreement == REPLICA_CLOCK_HOLD_OVER
                        ? "this node continues from the last agreed time"
                        : "firings are not named or recorded as missed while this node leads");
     }
     if (slice_is_present(status->unusable_timetable)) {
-        reason_add(list, NULL, "timezone_missing", "This leader records no firings of %.*s: %s.",
+        reason_add(list, nullptr, "timezone_missing", "This leader records no firings of %.*s: %s.",
                    SLICE_PRINT(status->unusable_timetable), status->unusable_reason);
     }
     for (size_t i = 0; i < status->n_members; i++) {
@@ -199,7 +199,7 @@ static void reasons_collect_clocks(const struct replica_status *status, struct p
                        "%s has a clock that is %lld s %s the time that the voters agree on: synchronize it (NTP).",
                        status->members[i].name, (llabs(offset_ms) + 500) / 1000, offset_ms > 0 ? "ahead of" : "behind");
         }
-        if (status->members[i].differing_zone != NULL) {
+        if (status->members[i].differing_zone != nullptr) {
             struct problem *zone = reason_add(
                 list, status->members[i].name, "member_timezone",
                 "%s has other rules for the time zone %s than this node, or one of them lacks it, so the times "
@@ -214,7 +214,7 @@ bool node_check_health(const struct health_facts *facts, struct problem_list *li
 {
     reasons_collect_blocking(facts, list);
     bool can_serve = problem_list_size(list) == 0;
-    if (facts->status != NULL) {
+    if (facts->status != nullptr) {
         reasons_collect_degrading(facts, list);
         reasons_collect_clocks(facts->status, list);
     }

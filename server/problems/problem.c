@@ -10,7 +10,7 @@ const char *const problem_kind_names[PROBLEM_KINDS] = {"job", "host", "cluster"}
 
 struct slice problem_name(const struct problem *problem)
 {
-    return problem->name.len > 0 ? buffer_slice(&problem->name) : slice_of(NULL);
+    return problem->name.len > 0 ? buffer_slice(&problem->name) : slice_of(nullptr);
 }
 
 void problem_add_affected_host(struct problem *problem, struct slice host)

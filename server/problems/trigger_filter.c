@@ -15,12 +15,12 @@ static const char *purpose_of_risky_trigger(const struct trigger_target *target)
          "If it did not run, to open a firing that you then run by hand"},
         {target->is_result_unknown, "If it did not run, or may run twice"},
     };
-    for (size_t i = 0; i < sizeof risks / sizeof risks[0]; i++) {
+    for (size_t i = 0; i < _Countof(risks); i++) {
         if (risks[i].applies) {
             return risks[i].purpose;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Only a job's hosts know a result that a restore has lost. Without an agent, only the history names those hosts. */
@@ -41,7 +41,7 @@ void trigger_filter(const struct trigger_target *target, struct advice *advice)
         return;
     }
     const char *purpose = purpose_of_risky_trigger(target);
-    if (purpose == NULL) {
+    if (purpose == nullptr) {
         if (target->has_open_firing) {
             advice_set(advice, (struct advised_action){ADVISE_FIRINGS, .job = target->job});
         } else {
@@ -54,7 +54,7 @@ void trigger_filter(const struct trigger_target *target, struct advice *advice)
      * plain trigger, because `--firing` and `--remaining` leave out what is pending. */
     bool is_pending = target->pending.is_waiting || target->pending.is_running;
     const struct advised_action plain = {ADVISE_TRIGGER, .job = target->job, .host = target->host};
-    bool keeps_alternative = advice->purpose != NULL && (is_pending || target->is_away);
+    bool keeps_alternative = advice->purpose != nullptr && (is_pending || target->is_away);
     if (!keeps_alternative && (!target->has_open_firing || target->is_result_unknown)) {
         advice_set_alternative(advice, purpose, target->is_result_unknown && !is_pending ? advice->action : plain);
     }

@@ -223,11 +223,11 @@ static bool on_founding_question(void *arg, const struct frame_founding_question
                                  struct frame_founding_answer *answer)
 {
     struct replica *replica = arg;
-    const struct storage_identity *identity = replica->dead ? NULL : storage_identity(replica->options.storage);
-    if (identity == NULL) {
+    const struct storage_identity *identity = replica->dead ? nullptr : storage_identity(replica->options.storage);
+    if (identity == nullptr) {
         return false;
     }
-    const struct frame_member *founders = NULL;
+    const struct frame_member *founders = nullptr;
     size_t n_founders = 0;
     arena_clear(&replica->answer_arena);
     if (identity->initialised && identity->founders.len > 0 &&
@@ -247,7 +247,7 @@ static bool on_founding_question(void *arg, const struct frame_founding_question
 static void on_founding_answer(void *arg, struct peer *peer, const struct frame_founding_answer *answer)
 {
     struct replica *replica = arg;
-    if (replica->dead || replica->stage != STAGE_FOUNDING || replica->founding == NULL) {
+    if (replica->dead || replica->stage != STAGE_FOUNDING || replica->founding == nullptr) {
         return;
     }
     note_contact(replica, peer_data(peer));

@@ -330,7 +330,7 @@ void offline_found(struct offline_founding *founding)
 {
     struct raft_configuration configuration;
     struct raft_buffer encoded = {0};
-    struct storage_snapshot_writer *writer = NULL;
+    struct storage_snapshot_writer *writer = nullptr;
     struct buffer address;
     enum error error = begin_identity(founding);
     if (error != ERROR_NONE) {

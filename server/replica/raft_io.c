@@ -57,7 +57,7 @@ static void callback_add(struct replica *replica, const struct io_callback *call
     if (side->n_callbacks == side->capacity) {
         side->capacity = side->capacity == 0 ? 64 : side->capacity * 2;
         side->callbacks = realloc(side->callbacks, side->capacity * sizeof side->callbacks[0]);
-        CHECK(side->callbacks != NULL);
+        CHECK(side->callbacks != nullptr);
     }
     side->callbacks[side->n_callbacks++] = *callback;
     replica_want_turn(replica);
@@ -87,7 +87,7 @@ static bool configuration_of(struct slice bytes, struct raft_configuration *conf
 static struct raft_snapshot *snapshot_new(const struct storage_snapshot_info *info)
 {
     struct raft_snapshot *snapshot = raft_malloc(sizeof *snapshot);
-    CHECK(snapshot != NULL);
+    CHECK(snapshot != nullptr);
     *snapshot = (struct raft_snapshot){
         .index = info->index,
         .term = info->term,
@@ -95,13 +95,13 @@ static struct raft_snapshot *snapshot_new(const struct storage_snapshot_info *in
         .bufs = raft_malloc(sizeof *snapshot->bufs),
         .n_bufs = 1,
     };
-    CHECK(snapshot->bufs != NULL);
+    CHECK(snapshot->bufs != nullptr);
     snapshot->bufs[0] = snapshot_handle_new(info->index, info->term);
     if (!configuration_of(info->configuration, &snapshot->configuration)) {
         raft_free(snapshot->bufs[0].base);
         raft_free(snapshot->bufs);
         raft_free(snapshot);
-        return NULL;
+        return nullptr;
     }
     return snapshot;
 }
@@ -109,17 +109,17 @@ static struct raft_snapshot *snapshot_new(const struct storage_snapshot_info *in
 static struct raft_entry *entries_new(const struct storage_loaded *loaded)
 {
     if (loaded->n_entries == 0) {
-        return NULL;
+        return nullptr;
     }
     struct raft_entry *entries = raft_calloc(loaded->n_entries, sizeof *entries);
-    CHECK(entries != NULL);
+    CHECK(entries != nullptr);
     for (size_t i = 0; i < loaded->n_entries; i++) {
         const struct storage_entry *from = &loaded->entries[i];
         entries[i].term = from->term;
         entries[i].type = from->type;
         entries[i].buf.len = from->data.len;
         entries[i].buf.base = raft_malloc(from->data.len == 0 ? 1 : from->data.len);
-        CHECK(entries[i].buf.base != NULL);
+        CHECK(entries[i].buf.base != nullptr);
         if (from->data.len > 0) {
             memcpy(entries[i].buf.base, from->data.base, from->data.len);
         }
@@ -157,7 +157,7 @@ static const char *loaded_complaint(const struct storage_loaded *loaded)
         /* The log of a node that has just joined is empty. Storage has already refused a log that is empty because it
          * lost its entries. */
         bool begins = loaded->first_index == 1 && (loaded->n_entries == 0 || loaded->entries[0].type == RAFT_CHANGE);
-        return begins ? NULL : "there is no snapshot, and the log doesn't begin with the list of members";
+        return begins ? nullptr : "there is no snapshot, and the log doesn't begin with the list of members";
     }
     if (loaded->first_index == 0 || loaded->first_index > loaded->snapshot.index + 1) {
         return "entries between the snapshot and the log are missing";
@@ -165,7 +165,7 @@ static const char *loaded_complaint(const struct storage_loaded *loaded)
     if (loaded->snapshot.term > loaded->term) {
         return "the snapshot's term is newer than the vote file's";
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Ends the process if the log has an entry that only a newer build can decode. Apply would exit at that entry too, but
@@ -194,18 +194,18 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *voted_for, stru
         return RAFT_INVALID;
     }
     const char *complaint = loaded_complaint(&loaded);
-    *snapshot = complaint == NULL && loaded.snapshot.index > 0 ? snapshot_new(&loaded.snapshot) : NULL;
-    if (complaint == NULL && loaded.snapshot.index > 0 && *snapshot == NULL) {
+    *snapshot = complaint == nullptr && loaded.snapshot.index > 0 ? snapshot_new(&loaded.snapshot) : nullptr;
+    if (complaint == nullptr && loaded.snapshot.index > 0 && *snapshot == nullptr) {
         complaint = "the snapshot's list of members can't be read";
     }
-    if (complaint != NULL) {
+    if (complaint != nullptr) {
         replica_fatal(replica, REPLICA_EXIT_DATA, "%s: the data directory is damaged", complaint);
         return RAFT_CORRUPT;
     }
     struct guards_log log = {
         .snapshot_index = loaded.snapshot.index,
         .snapshot_term = loaded.snapshot.term,
-        .snapshot_configuration = *snapshot == NULL ? NULL : &(*snapshot)->configuration,
+        .snapshot_configuration = *snapshot == nullptr ? nullptr : &(*snapshot)->configuration,
         .start_index = loaded.first_index,
         .entries = entries_new(&loaded),
         .n_entries = loaded.n_entries,
@@ -216,7 +216,7 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *voted_for, stru
                     LOG_U64("snapshot_index", loaded.snapshot.index), LOG_U64("first_index", loaded.first_index),
                     LOG_U64("entries", loaded.n_entries));
         entries_free(*entries, loaded.n_entries);
-        *entries = NULL;
+        *entries = nullptr;
     }
     *n_entries = log.n_entries;
     *start_index = log.start_index;
@@ -313,7 +313,7 @@ static int io_append(struct raft_io *io, struct raft_io_append *req, const struc
     struct replica *replica = io->impl;
     struct raft_side *side = &replica->side;
     struct io_append *append = calloc(1, sizeof *append);
-    CHECK(append != NULL);
+    CHECK(append != nullptr);
     append->replica = replica;
     append->request = req;
     append->done = cb;
@@ -327,7 +327,7 @@ static int io_append(struct raft_io *io, struct raft_io_append *req, const struc
         return 0; /* the node has failed, and `entries` may be invalid */
     }
     append->entries = calloc(n, sizeof *append->entries);
-    CHECK(append->entries != NULL);
+    CHECK(append->entries != nullptr);
     for (unsigned i = 0; i < n; i++) {
         append->entries[i] = (struct storage_entry){
             .term = entries[i].term,
@@ -417,7 +417,7 @@ static void send_message(struct replica *replica, const struct raft_message *ori
     struct raft_message copy = *original;
     struct raft_message *message = &copy;
     struct member *member = member_by_id(replica, message->server_id);
-    if (member == NULL || member->peer == NULL || !guards_send(&replica->guards, message)) {
+    if (member == nullptr || member->peer == nullptr || !guards_send(&replica->guards, message)) {
         return;
     }
     struct frame frame = {0};
@@ -476,20 +476,20 @@ static int io_snapshot_get(struct raft_io *io, struct raft_io_snapshot_get *req,
 static void get_answer(struct replica *replica, const struct io_callback *callback)
 {
     struct storage_snapshot_info info = {0};
-    struct raft_snapshot *snapshot = NULL;
+    struct raft_snapshot *snapshot = nullptr;
     if (!replica->side.refuse_send) {
         storage_snapshot_newest(replica->options.storage, &info);
         snapshot = snapshot_new(&info);
-        CHECK(snapshot != NULL); /* the configuration was validated when the snapshot was published */
+        CHECK(snapshot != nullptr); /* the configuration was validated when the snapshot was published */
         replica->guards.snapshot_index = info.index;
         replica->guards.snapshot_term = info.term;
     } else {
         /* The replica is closing, but snapshot_get must not fail, because libraft's error path frees uninitialized
          * pointers. So libraft gets an empty snapshot, which io_send then refuses to send. */
         snapshot = raft_calloc(1, sizeof *snapshot);
-        CHECK(snapshot != NULL);
+        CHECK(snapshot != nullptr);
         snapshot->bufs = raft_calloc(1, sizeof *snapshot->bufs);
-        CHECK(snapshot->bufs != NULL);
+        CHECK(snapshot->bufs != nullptr);
         snapshot->bufs[0] = snapshot_handle_new(0, 0);
         snapshot->index = UINT64_MAX;
         snapshot->n_bufs = 1;
@@ -502,16 +502,16 @@ void raft_side_run_callbacks(struct replica *replica)
     struct raft_side *side = &replica->side;
     size_t n = side->n_callbacks;
     struct io_callback *callbacks = side->callbacks;
-    side->callbacks = NULL; /* the callbacks may add new ones */
+    side->callbacks = nullptr; /* the callbacks may add new ones */
     side->n_callbacks = side->capacity = 0;
     for (size_t i = 0; i < n; i++) {
-        if (callbacks[i].send != NULL) {
+        if (callbacks[i].send != nullptr) {
             callbacks[i].send_done(callbacks[i].send, side->refuse_send ? RAFT_CANCELED : 0);
         } else {
             get_answer(replica, &callbacks[i]);
         }
     }
-    if (side->callbacks == NULL) {
+    if (side->callbacks == nullptr) {
         side->callbacks = callbacks;
         side->capacity = n;
     } else {
@@ -540,7 +540,7 @@ static void receive_append_entries(const struct frame_append_entries *frame, str
     uint8_t *batch = raft_malloc(bytes);
     append->entries = raft_calloc(frame->n_entries, sizeof *append->entries);
     append->n_entries = (unsigned)frame->n_entries;
-    CHECK(batch != NULL && append->entries != NULL);
+    CHECK(batch != nullptr && append->entries != nullptr);
     uint8_t *at = batch;
     for (size_t i = 0; i < frame->n_entries; i++) {
         const struct frame_log_entry *from = &frame->entries[i];
@@ -592,12 +592,12 @@ static bool may_come_from_guests(const struct frame *frame)
 void raft_side_receive(struct replica *replica, struct member *member, const struct frame *frame)
 {
     const struct raft_server *server = guards_server(&replica->raft, member->id);
-    if (!replica_running(replica) || (server == NULL && !may_come_from_guests(frame))) {
+    if (!replica_running(replica) || (server == nullptr && !may_come_from_guests(frame))) {
         return;
     }
     struct raft_message message = {
         .server_id = member->id,
-        .server_address = server != NULL ? server->address : member->address.raft,
+        .server_address = server != nullptr ? server->address : member->address.raft,
     };
     switch (frame->kind) {
     case FRAME_REQUEST_VOTE:
@@ -700,18 +700,18 @@ void raft_side_init(struct replica *replica)
 
 bool raft_side_idle(const struct replica *replica)
 {
-    return replica->side.n_callbacks == 0 && replica->side.appends == NULL && replica->snapshots->put == NULL;
+    return replica->side.n_callbacks == 0 && replica->side.appends == nullptr && replica->snapshots->put == nullptr;
 }
 
 void raft_side_crash(struct replica *replica)
 {
     struct raft_side *side = &replica->side;
     if (replica->raft_open) {
-        if (side->close == NULL) {
-            raft_close(&replica->raft, NULL);
+        if (side->close == nullptr) {
+            raft_close(&replica->raft, nullptr);
         }
         raft_side_run_callbacks(replica);
-        while (side->appends != NULL) {
+        while (side->appends != nullptr) {
             struct io_append *append = side->appends;
             side->appends = append->next;
             append->done(append->request, RAFT_CANCELED);
@@ -727,6 +727,6 @@ void raft_side_crash(struct replica *replica)
 void raft_side_free(struct replica *replica)
 {
     free(replica->side.callbacks);
-    replica->side.callbacks = NULL;
+    replica->side.callbacks = nullptr;
     replica->side.n_callbacks = replica->side.capacity = 0;
 }

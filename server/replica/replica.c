@@ -93,7 +93,7 @@ static void note_leader(struct replica *replica, uint64_t leader)
         replica->leader_changed_ns = replica_now_ns(replica);
         if (leader != raft->id) {
             log_info(replica->options.log, "leader known",
-                     LOG_TEXT("leader", member == NULL ? "?" : member->address.name),
+                     LOG_TEXT("leader", member == nullptr ? "?" : member->address.name),
                      LOG_U64("term", raft->current_term));
         }
     }
@@ -149,7 +149,7 @@ static void after_step(struct replica *replica)
     replica->seen_ready = ready;
     if (changed) {
         replica_want_turn(replica);
-        if (replica->options.changed != NULL) {
+        if (replica->options.changed != nullptr) {
             replica->options.changed(replica->options.arg);
         }
     }
@@ -183,7 +183,7 @@ static void note_reserve(struct replica *replica)
     } else {
         log_warning(replica->options.log, "disk reserve exhausted", LOG_U64("free_bytes", figures.free_bytes));
     }
-    if (replica->options.changed != NULL) {
+    if (replica->options.changed != nullptr) {
         replica->options.changed(replica->options.arg);
     }
 }
@@ -207,7 +207,7 @@ static void replica_free(struct replica *replica, bool crash)
     members_close(replica);
     snapshots_free(replica, crash);
     deferred_free_close(&replica->deferred_free);
-    if (replica->founding != NULL) {
+    if (replica->founding != nullptr) {
         founding_close(replica->founding);
     }
     arena_close(&replica->apply_arena);
@@ -215,7 +215,7 @@ static void replica_free(struct replica *replica, bool crash)
     buffer_close(&replica->spec);
     const struct slice keys[] = {replica->options.cluster_key,
                                  replica->options.cluster_key_also}; /* the replica's own copies, in the arena */
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+    for (size_t i = 0; i < _Countof(keys); i++) {
         if (slice_is_present(keys[i])) {
             explicit_bzero((void *)keys[i].base, keys[i].len);
         }
@@ -256,7 +256,7 @@ static void close_answer(struct replica *replica)
     replica->closing = CLOSING_RAFT;
     if (replica->raft_open) {
         replica->stage = STAGE_ENDING;
-        raft_close(&replica->raft, NULL);
+        raft_close(&replica->raft, nullptr);
     }
 }
 
@@ -294,7 +294,7 @@ static bool close_step(struct replica *replica)
     void (*closed)(void *arg) = replica->closed;
     void *arg = replica->closed_arg;
     replica_free(replica, false);
-    if (closed != NULL) {
+    if (closed != nullptr) {
         closed(arg);
     }
     return true;
@@ -386,7 +386,7 @@ static void replica_tick(void *arg)
 
 static bool is_word(const char *text)
 {
-    if (text == NULL || text[0] == 0 || strlen(text) > LIMIT_NAME_BYTES) {
+    if (text == nullptr || text[0] == 0 || strlen(text) > LIMIT_NAME_BYTES) {
         return false;
     }
     for (const char *at = text; *at != 0; at++) {
@@ -424,13 +424,13 @@ static enum error check_options(const struct replica_options *options, struct er
 
 static const char *copy_text(struct replica *replica, const char *text)
 {
-    return text == NULL ? NULL : (const char *)arena_copy(&replica->arena, slice_of(text)).base;
+    return text == nullptr ? nullptr : (const char *)arena_copy(&replica->arena, slice_of(text)).base;
 }
 
 static const struct replica_member *copy_members(struct replica *replica, const struct replica_member *given, size_t n)
 {
     struct replica_member *members = arena_alloc(&replica->arena, n * sizeof *members);
-    CHECK(members != NULL);
+    CHECK(members != nullptr);
     for (size_t i = 0; i < n; i++) {
         members[i] = given[i];
         members[i].name = copy_text(replica, given[i].name);
@@ -443,7 +443,7 @@ static void copy_options(struct replica *replica, const struct replica_options *
 {
     replica->options = *options;
     replica->options.members = copy_members(replica, options->members, options->n_members);
-    replica->options.moved = options->n_moved > 0 ? copy_members(replica, options->moved, options->n_moved) : NULL;
+    replica->options.moved = options->n_moved > 0 ? copy_members(replica, options->moved, options->n_moved) : nullptr;
     replica->options.name = copy_text(replica, options->name);
     replica->options.listen_host = copy_text(replica, options->listen_host);
     replica->options.advertise_http = copy_text(replica, options->advertise_http);
@@ -468,7 +468,7 @@ static void on_resigning(struct replica *replica)
 static void *module_state_new(struct replica *replica, size_t size)
 {
     void *state = arena_alloc(&replica->arena, size);
-    CHECK(state != NULL);
+    CHECK(state != nullptr);
     return memset(state, 0, size);
 }
 
@@ -480,7 +480,7 @@ static struct replica *replica_new(const struct replica_options *options)
         .resigning = on_resigning,
     };
     struct replica *replica = calloc(1, sizeof *replica);
-    CHECK(replica != NULL);
+    CHECK(replica != nullptr);
     arena_init(&replica->arena, 0);
     arena_init(&replica->apply_arena, ENTRY_MEMORY_FACTOR * LIMIT_ENTRY_BYTES);
     arena_init(&replica->answer_arena, 64u * LIMIT_FRAME_HANDSHAKE_BYTES);

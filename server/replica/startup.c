@@ -31,7 +31,7 @@ static const struct replica_member *own_spec(const struct replica *replica)
             return &replica->options.members[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* ---- identity ---- */
@@ -41,7 +41,7 @@ static enum error begin_identity(struct replica *replica, const uint8_t *incarna
     struct storage_identity identity = {.spec = buffer_slice(&replica->spec)};
     size_t len = strlen(replica->options.name);
     memcpy(identity.name, replica->options.name, len + 1);
-    if (incarnation == NULL) {
+    if (incarnation == nullptr) {
         loop_random(replica->options.loop, identity.incarnation, sizeof identity.incarnation);
     } else {
         memcpy(identity.incarnation, incarnation, sizeof identity.incarnation);
@@ -54,8 +54,8 @@ static enum error begin_identity(struct replica *replica, const uint8_t *incarna
 enum error startup_settle_identity(struct replica *replica, struct error_text *text)
 {
     const struct storage_identity *identity = storage_identity(replica->options.storage);
-    if (identity == NULL) {
-        return begin_identity(replica, NULL, text);
+    if (identity == nullptr) {
+        return begin_identity(replica, nullptr, text);
     }
     if (strcmp(identity->name, replica->options.name) != 0) {
         return error_set(text, ERROR_FOREIGN, "the data directory belongs to node %s, this is node %s", identity->name,
@@ -115,7 +115,7 @@ static bool guards_install_recent(void *arg, raft_id id)
 static bool guards_answers(void *arg, raft_id id)
 {
     struct member *member = member_by_id(arg, id);
-    return member != NULL && member_answers(arg, member);
+    return member != nullptr && member_answers(arg, member);
 }
 
 static uint64_t guards_log_bytes(void *arg)
@@ -186,7 +186,7 @@ static void start_raft(struct replica *replica)
     buffer_close(&address);
     CHECK(rv == 0);
     replica->raft_open = true;
-    replica->raft.tracer = NULL; /* the default tracer formats every message, only to drop it */
+    replica->raft.tracer = nullptr; /* the default tracer formats every message, only to drop it */
     configure(replica);
     if (!guards_layout_known(&replica->raft)) {
         replica_fatal(replica, REPLICA_EXIT_FAILURE, "libraft 0.22.1 is required, but a different version is loaded");
@@ -207,7 +207,7 @@ static void on_loaded(struct replica *replica)
         return;
     }
     replica->table = replica->snapshots->loading.table;
-    replica->snapshots->loading.table = NULL;
+    replica->snapshots->loading.table = nullptr;
     apply_observe_table(replica);
     start_raft(replica);
     if (replica->dead) {
@@ -230,7 +230,7 @@ static const struct replica_member *spec_by_name(const struct replica *replica, 
             return &replica->options.members[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Encodes the configuration for log entry 1. It depends only on the member list and the founders, so every founder
@@ -244,7 +244,7 @@ static bool first_configuration(const struct replica *replica, const struct fram
     *own_id = 0;
     for (size_t i = 0; i < n && complete; i++) {
         const struct replica_member *spec = spec_by_name(replica, founders[i].name);
-        complete = spec != NULL;
+        complete = spec != nullptr;
         if (complete) {
             struct buffer address;
             buffer_init(&address);
@@ -264,7 +264,7 @@ static void join_peers(struct replica *replica, const struct frame_member *found
 {
     for (size_t i = 0; i < replica->members.n; i++) {
         struct member *member = replica->members.list[i];
-        for (size_t j = 0; j < n && member->peer != NULL; j++) {
+        for (size_t j = 0; j < n && member->peer != nullptr; j++) {
             if (slice_equal(founders[j].name, slice_of(member->address.name))) {
                 peer_set_incarnation(member->peer, founders[j].incarnation);
             }
@@ -308,7 +308,7 @@ static void bootstrap(struct replica *replica)
              LOG_U64("members", n));
     join_peers(replica, founders, n, identity.cluster_id);
     founding_close(replica->founding);
-    replica->founding = NULL;
+    replica->founding = nullptr;
     replica->stage = STAGE_LOADING;
     snapshots_load(replica, on_loaded);
 }
@@ -325,7 +325,7 @@ void startup_founding_changed(struct replica *replica, enum founding_verdict ver
         replica_fatal(replica, REPLICA_EXIT_DATA, "%s", founding_waiting(replica->founding));
         return;
     }
-    if (!replica->dead && replica->options.changed != NULL) {
+    if (!replica->dead && replica->options.changed != nullptr) {
         replica->options.changed(replica->options.arg);
     }
 }
@@ -343,7 +343,7 @@ static void begin_founding(struct replica *replica)
     };
     memcpy(question.incarnation, identity->incarnation, sizeof question.incarnation);
     for (size_t i = 0; i < replica->members.n; i++) {
-        if (replica->members.list[i]->peer != NULL) {
+        if (replica->members.list[i]->peer != nullptr) {
             peer_ask_founding(replica->members.list[i]->peer, &question);
         }
     }
@@ -384,7 +384,7 @@ static void meet_members(struct replica *replica)
  * founding_wait_ms has passed. If the node has lost its data, the members of its old cluster can reach it meanwhile. */
 void startup_turn(struct replica *replica)
 {
-    if (replica->stage == STAGE_FOUNDING && replica->founding != NULL && replica->closing == CLOSING_NOT &&
+    if (replica->stage == STAGE_FOUNDING && replica->founding != nullptr && replica->closing == CLOSING_NOT &&
         replica_now_ns(replica) >= replica->founding_due_ns) {
         startup_founding_changed(replica, founding_verdict(replica->founding));
     }

@@ -60,8 +60,8 @@ static enum replica_role role_of(const struct replica *replica)
 static const char *member_role(const struct replica *replica, const struct member *member)
 {
     const struct raft_server *server =
-        replica->stage == STAGE_RUNNING ? guards_server(&replica->raft, member->id) : NULL;
-    if (server == NULL) {
+        replica->stage == STAGE_RUNNING ? guards_server(&replica->raft, member->id) : nullptr;
+    if (server == nullptr) {
         return "voter"; /* libraft isn't running, so assume a voter, as every member of SPEC is */
     }
     return server->role == RAFT_VOTER ? "voter" : server->role == RAFT_STANDBY ? "standby" : "spare";
@@ -90,7 +90,7 @@ static bool seems_reachable(const struct replica *replica, const struct member *
  * entry that adds it hasn't arrived here yet. */
 static bool is_shown(const struct replica *replica, const struct member *member)
 {
-    return replica->stage != STAGE_RUNNING || guards_server(&replica->raft, member->id) != NULL;
+    return replica->stage != STAGE_RUNNING || guards_server(&replica->raft, member->id) != nullptr;
 }
 
 static void fill_members(struct replica *replica, struct replica_status *status)
@@ -115,11 +115,11 @@ static void fill_members(struct replica *replica, struct replica_status *status)
             .match_index = match,
             .clock_offset_ms = wall_clock_offset_ms(replica, member),
             .differing_zone =
-                member->differing_zone[0] != 0 && member_reachable(member) ? member->differing_zone : NULL,
+                member->differing_zone[0] != 0 && member_reachable(member) ? member->differing_zone : nullptr,
             .health = member_health_get(replica, member),
             .version = member->is_self           ? replica->options.version
                        : member->version[0] != 0 ? member->version
-                                                 : NULL,
+                                                 : nullptr,
         };
         fill_contact(replica, member, &replica->statuses[n++]);
     }
@@ -145,7 +145,7 @@ static bool has_applied_ready_index(const struct replica *replica)
 
 static const char *waiting(struct replica *replica)
 {
-    if (replica->stage == STAGE_FOUNDING && replica->founding != NULL) {
+    if (replica->stage == STAGE_FOUNDING && replica->founding != nullptr) {
         (void)snprintf(replica->waiting, sizeof replica->waiting, "%s", founding_waiting(replica->founding));
         return replica->waiting;
     }
@@ -158,7 +158,7 @@ static const char *waiting(struct replica *replica)
     if (has_applied_ready_index(replica) && !feature_version_may_serve(replica)) {
         return "for the leader to raise the cluster's feature version; if this lasts, upgrade the leader";
     }
-    return NULL;
+    return nullptr;
 }
 
 static uint64_t operations_queued(const struct replica *replica)
@@ -179,8 +179,8 @@ void replica_status(struct replica *replica, struct replica_status *status)
     storage_figures(replica->options.storage, &figures);
     storage_snapshot_newest(replica->options.storage, &newest);
     struct member *leader = member_by_id(replica, replica->seen_leader);
-    status->leader = leader == NULL ? NULL : leader->address.name;
-    status->leader_http = leader == NULL ? NULL : member_http(replica, leader);
+    status->leader = leader == nullptr ? nullptr : leader->address.name;
+    status->leader_http = leader == nullptr ? nullptr : member_http(replica, leader);
     status->term = replica->raft.current_term;
     status->commit_index = replica->raft.commit_index;
     status->applied_index = replica->raft.last_applied;
@@ -201,7 +201,7 @@ void replica_status(struct replica *replica, struct replica_status *status)
     status->operations_queued = operations_queued(replica);
     status->waiters = wait_ops_count(replica);
     status->expirations = replica->expirations;
-    status->rules_version = replica->table == NULL ? 0 : feature_version_in_force(replica);
+    status->rules_version = replica->table == nullptr ? 0 : feature_version_in_force(replica);
     status->snapshot_busy_ms = snapshot_busy_ms(replica);
     status->unusable_timetable = schedule_name_slice(&replica->timetables->unusable);
     status->unusable_reason = replica->timetables->unusable_why;

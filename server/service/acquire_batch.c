@@ -30,7 +30,7 @@ static struct acquire_batch *batch_open(struct request *whole)
 {
     size_t n = whole->parsed.n_acquisitions;
     struct acquire_batch *batch = calloc(1, sizeof *batch + n * sizeof batch->items[0]);
-    CHECK(batch != NULL);
+    CHECK(batch != nullptr);
     batch->whole = whole;
     batch->failure = OPERATION_APPLIED;
     arena_init(&batch->bodies, 0);

@@ -20,18 +20,18 @@ static const struct job_list *find_jobs(const struct lock_table *table, const st
             return host.agents[i].jobs;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void request_render_heartbeat(const struct request *request, const struct fleet_notes *notes, struct api_answer *answer)
 {
     struct lock_table *table = replica_table(request->service->replica);
-    const struct job_list *jobs = table == NULL ? NULL : find_jobs(table, &request->parsed.command.heartbeat);
+    const struct job_list *jobs = table == nullptr ? nullptr : find_jobs(table, &request->parsed.command.heartbeat);
     struct timetable_view *timetables = request->service->timetables;
     struct api_triggers triggers = {.timetables = timetables};
     struct timetable_view view;
     struct slice after = {0};
-    for (size_t n_seen = 0; jobs != NULL && lock_table_next_triggered_job(table, jobs, after, &view); n_seen++) {
+    for (size_t n_seen = 0; jobs != nullptr && lock_table_next_triggered_job(table, jobs, after, &view); n_seen++) {
         if (n_seen == LIMIT_LIST_TIMETABLES) {
             triggers.has_more = true;
             break;

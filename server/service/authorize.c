@@ -43,7 +43,7 @@ static void refuse_unknown(struct request *request)
 {
     struct service *service = request->service;
     uint8_t address[HTTP_ADDRESS_BYTES];
-    _Static_assert(sizeof address == RATE_LIMIT_ADDRESS_BYTES, "the same addresses");
+    static_assert(sizeof address == RATE_LIMIT_ADDRESS_BYTES, "the same addresses");
     exchange_client_address(request->exchange, address);
     uint64_t wait_ms = rate_limit_count_failure(&service->rate_limit, address, loop_mono_ms(service->options.loop));
     if (wait_ms == 0) {
@@ -54,7 +54,7 @@ static void refuse_unknown(struct request *request)
     }
     struct api_answer answer;
     request_init_answer(request, &answer);
-    api_render_problem(API_TOO_MANY_FAILURES, NULL,
+    api_render_problem(API_TOO_MANY_FAILURES, nullptr,
                        "Too many unknown tokens came from this address. Send a valid one, or wait.", &answer);
     answer.retry_after_s = (unsigned)((wait_ms + 999) / 1000);
     request_answer(request, &answer);
@@ -68,10 +68,10 @@ enum { MAPPED_IPV4_OFFSET = 12, IPV4_LOOPBACK_NETWORK = 127 };
 static struct slice client_name(struct request *request)
 {
     struct in6_addr address;
-    _Static_assert(sizeof address.s6_addr == HTTP_ADDRESS_BYTES, "http reports an IPv6 address");
+    static_assert(sizeof address.s6_addr == HTTP_ADDRESS_BYTES, "http reports an IPv6 address");
     exchange_client_address(request->exchange, address.s6_addr);
     if (IN6_IS_ADDR_UNSPECIFIED(&address)) {
-        return slice_of(NULL);
+        return slice_of(nullptr);
     }
     bool is_ipv4 = IN6_IS_ADDR_V4MAPPED(&address);
     const uint8_t *ipv4 = address.s6_addr + MAPPED_IPV4_OFFSET;
@@ -89,7 +89,7 @@ bool request_default_holder(struct request *request)
     if (request->parsed.route != API_ACQUIRE || slice_is_present(request->parsed.command.acquire.holder)) {
         return true;
     }
-    bool is_bound = request->token != NULL && slice_is_present(request->token->permit.holder);
+    bool is_bound = request->token != nullptr && slice_is_present(request->token->permit.holder);
     struct slice holder = is_bound ? request->token->permit.holder : client_name(request);
     struct api_answer problem;
     request_init_answer(request, &problem);
@@ -149,7 +149,7 @@ static bool batch_narrow(struct request *request, const struct permit *permit)
         return n > 0;
     }
     struct renew_command *covered = arena_alloc(&request->arena, n * sizeof *covered);
-    if (covered == NULL) {
+    if (covered == nullptr) {
         return false;
     }
     request->asked_renewals = *batch;
@@ -170,7 +170,7 @@ static const char *refuse_read(const struct permit *permit, const struct api_req
     bool is_covered = (!slice_is_present(parsed->schedule_id) || permit_covers(permit, parsed->schedule_id)) &&
                       (!slice_is_present(parsed->events.schedule) || permit_covers(permit, parsed->events.schedule)) &&
                       (!slice_is_present(parsed->name) || permit_meets(permit, parsed->name));
-    return is_covered ? NULL : not_covered;
+    return is_covered ? nullptr : not_covered;
 }
 
 /* Joins the API token's prefixes in the format that commands use. Returns false if the arena is full. */
@@ -228,7 +228,7 @@ static bool host_is_foreign(const struct lock_table *table, const struct permit 
     if (!lock_table_host(table, name, &host)) {
         return false;
     }
-    job_scope_init(&scope, permit, slice_of(NULL));
+    job_scope_init(&scope, permit, slice_of(nullptr));
     for (size_t i = 0; i < host.n_agents; i++) {
         if (job_scope_count(&scope, host.agents[i].jobs) > 0) {
             return false;
@@ -246,7 +246,7 @@ static bool request_reboots_foreign_host(const struct request *request, const st
     const struct command *command = &request->parsed.command;
     struct replica *replica = request->service->replica;
     if (command->kind != COMMAND_RENEW || command->renew.phase != PHASE_REBOOTING || permit_covers_all(permit) ||
-        slice_is_present(permit->holder) || replica == NULL || replica_table(replica) == NULL) {
+        slice_is_present(permit->holder) || replica == nullptr || replica_table(replica) == nullptr) {
         return false;
     }
     const struct slice id = command->renew.schedule_id;
@@ -272,7 +272,7 @@ static const char *request_refuse_permit(struct request *request, const struct p
         return refuse_read(permit, parsed);
     }
     if (parsed->route == API_ACQUIRE_BATCH) {
-        return NULL; /* the batch checks each item separately */
+        return nullptr; /* the batch checks each item separately */
     }
     command_bind(&parsed->command, permit->holder);
     if (permit->role == PERMIT_ADMIN) {
@@ -285,7 +285,7 @@ static const char *request_refuse_permit(struct request *request, const struct p
         return "The request is too large for a token with a quota. Send a smaller request.";
     }
     const char *refused = permit_refuse(permit, &parsed->command);
-    if (refused == NULL && request_reboots_foreign_host(request, permit)) {
+    if (refused == nullptr && request_reboots_foreign_host(request, permit)) {
         return "The token's prefixes cover no job of this host's agents, so it can't reboot the host. Use a token that "
                "covers one, or that is bound to this host.";
     }
@@ -294,17 +294,17 @@ static const char *request_refuse_permit(struct request *request, const struct p
 
 bool request_check_permit(struct request *request)
 {
-    const char *refused = request->token == NULL ? NULL : request_refuse_permit(request, &request->token->permit);
-    if (refused != NULL) {
+    const char *refused = request->token == nullptr ? nullptr : request_refuse_permit(request, &request->token->permit);
+    if (refused != nullptr) {
         request_refuse(request, API_FORBIDDEN, refused);
     }
-    return refused == NULL;
+    return refused == nullptr;
 }
 
 bool request_authorize(struct request *request)
 {
     const struct tokens *tokens = request->service->tokens;
-    if (tokens == NULL) {
+    if (tokens == nullptr) {
         request_act_as_admin(&request->parsed);
         return request_default_holder(request);
     }
@@ -322,7 +322,7 @@ bool request_authorize(struct request *request)
         return false;
     }
     request->token = token_use(tokens_find(tokens, secret));
-    if (request->token == NULL) {
+    if (request->token == nullptr) {
         refuse_unknown(request);
         return false;
     }
@@ -339,7 +339,7 @@ static const struct permit fleetlock_permit = {.name = {.base = (const uint8_t *
 const struct permit *request_permit(const struct request *request)
 {
     bool is_fleetlock = request->parsed.route == API_FLEETLOCK_LOCK || request->parsed.route == API_FLEETLOCK_UNLOCK;
-    return is_fleetlock && request->service->tokens != NULL ? &fleetlock_permit : token_permit(request->token);
+    return is_fleetlock && request->service->tokens != nullptr ? &fleetlock_permit : token_permit(request->token);
 }
 
 /* ---- filtering outcomes ---- */
@@ -350,7 +350,7 @@ static void holders_narrow(struct request *request, struct outcome *outcome)
     const struct permit *permit = token_permit(request->token);
     struct grant_view *covered = arena_alloc(&request->arena, (outcome->n_holders + 1) * sizeof *covered);
     size_t n = 0;
-    for (size_t i = 0; i < outcome->n_holders && covered != NULL; i++) {
+    for (size_t i = 0; i < outcome->n_holders && covered != nullptr; i++) {
         if (permit_covers(permit, outcome->holders[i].schedule_id)) {
             covered[n++] = outcome->holders[i];
         }
@@ -376,7 +376,7 @@ static struct outcome *results_widen(struct request *request, struct outcome *ou
 {
     struct renew_batch_command *asked = &request->asked_renewals;
     struct outcome *results = calloc(asked->n_renewals, sizeof *results);
-    CHECK(results != NULL);
+    CHECK(results != nullptr);
     size_t n = 0;
     for (size_t taken = 0; n < asked->n_renewals; n++) {
         bool is_covered = permit_covers(token_permit(request->token), asked->renewals[n].schedule_id);
@@ -399,7 +399,7 @@ static void capacity_name_limit(const struct request *request, struct outcome *o
 {
     bool lacks_room = outcome->code == OUTCOME_CAPACITY || outcome->notes.declaration == DECLARATION_CAPACITY;
     struct replica *replica = request->service->replica;
-    if (!lacks_room || outcome->field != NULL || replica == NULL || replica_table(replica) == NULL) {
+    if (!lacks_room || outcome->field != nullptr || replica == nullptr || replica_table(replica) == nullptr) {
         return;
     }
     struct replica_status status;
@@ -419,7 +419,7 @@ void request_render_outcome(struct request *request, const struct outcome *outco
         return;
     }
     struct outcome shown = *outcome;
-    struct outcome *widened = NULL;
+    struct outcome *widened = nullptr;
     halt_narrow(request, &shown);
     capacity_name_limit(request, &shown);
     if (shown.grant.awaits_locks) {
@@ -429,7 +429,7 @@ void request_render_outcome(struct request *request, const struct outcome *outco
     if (shows_other_schedules && !permit_covers_all(token_permit(request->token))) {
         holders_narrow(request, &shown);
     }
-    if (request->batch != NULL && shown.n_holders > 1 && acquire_batch_is_large(request)) {
+    if (request->batch != nullptr && shown.n_holders > 1 && acquire_batch_is_large(request)) {
         shown.n_holders = 1;
     }
     if (outcome->code == OUTCOME_DONE && request->asked_renewals.n_renewals > 0) {

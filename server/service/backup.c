@@ -44,16 +44,16 @@ static void backup_settle(struct backup *backup)
     if (backup->is_encoding) {
         return;
     }
-    if (backup->is_over && backup->encoder != NULL) {
+    if (backup->is_over && backup->encoder != nullptr) {
         backup_encoder_close(backup->encoder);
-        backup->encoder = NULL;
+        backup->encoder = nullptr;
         replica_image_give_back(service->replica, &backup->image);
     }
-    if (backup->exchange == NULL && backup->request == NULL) {
+    if (backup->exchange == nullptr && backup->request == nullptr) {
         buffer_close(&backup->bytes);
         token_let_go(backup->token);
         free(backup);
-        service->backup = NULL;
+        service->backup = nullptr;
     }
 }
 
@@ -124,7 +124,7 @@ static void stream_has_room(void *arg)
 static void stream_closed(void *arg)
 {
     struct backup *backup = arg;
-    backup->exchange = NULL;
+    backup->exchange = nullptr;
     backup->is_over = true;
     backup_settle(backup);
 }
@@ -150,7 +150,7 @@ static void stream_begin(struct backup *backup)
     api_answer_init(&answer);
     headers_fill(&headers, service, &answer);
     backup->exchange = request->exchange;
-    backup->request = NULL;
+    backup->request = nullptr;
     exchange_stream_begin(backup->exchange, answer.status, headers.list, headers.n, &stream);
     request_count_answer(request, answer.status);
     request_note_admin(request, answer.status);
@@ -162,7 +162,7 @@ static void stream_begin(struct backup *backup)
 static struct request *backup_abandon(struct backup *backup)
 {
     struct request *request = backup->request;
-    backup->request = NULL;
+    backup->request = nullptr;
     backup_settle(backup);
     return request;
 }
@@ -171,12 +171,12 @@ static void image_ready(struct replica_image *image, struct lock_table_snapshot 
 {
     struct backup *backup = image->data;
     const struct service *service = backup->service;
-    if (snapshot == NULL) {
+    if (snapshot == nullptr) {
         request_refuse_status(backup_abandon(backup), OPERATION_NOT_READY);
         return;
     }
     /* The API token may have expired or been removed while the request waited for the read barrier or the snapshot. */
-    if (backup->token != NULL && !backup->token->is_current) {
+    if (backup->token != nullptr && !backup->token->is_current) {
         replica_image_give_back(service->replica, image);
         request_refuse(backup_abandon(backup), API_UNAUTHENTICATED,
                        "The API token has expired or was removed from this node's --tokens file.");
@@ -206,7 +206,7 @@ static void image_recall(struct replica_image *image)
 static void backup_ask(struct request *request)
 {
     struct service *service = request->service;
-    if (service->backup != NULL) {
+    if (service->backup != nullptr) {
         request_refuse(request, API_OVERLOADED,
                        "Another backup is being read from this node. Retry when it is done, or use another node.");
         return;
@@ -218,7 +218,7 @@ static void backup_ask(struct request *request)
         return;
     }
     struct backup *backup = calloc(1, sizeof *backup);
-    CHECK(backup != NULL);
+    CHECK(backup != nullptr);
     *backup = (struct backup){.service = service, .request = request, .token = token_use(request->token)};
     backup->image = (struct replica_image){.ready = image_ready, .recall = image_recall, .data = backup};
     backup->work = (struct work){.run = encode_run, .done = encode_done, .data = backup};
@@ -271,7 +271,7 @@ void backup_stop(struct service *service)
 {
     struct backup *backup = service->backup;
     /* A backup that still waits for its snapshot has no stream to abort. A closing replica refuses it the snapshot. */
-    if (backup != NULL && backup->exchange != NULL) {
+    if (backup != nullptr && backup->exchange != nullptr) {
         backup_cut(backup);
         backup_settle(backup);
     }
@@ -280,7 +280,7 @@ void backup_stop(struct service *service)
 void backup_check_token(struct service *service)
 {
     const struct backup *backup = service->backup;
-    if (backup != NULL && backup->token != NULL && !backup->token->is_current) {
+    if (backup != nullptr && backup->token != nullptr && !backup->token->is_current) {
         backup_stop(service);
     }
 }

@@ -17,8 +17,8 @@ struct cluster_facts {
 static void fill_change(struct cluster_facts *facts, struct replica *replica)
 {
     const struct lock_table *table = replica_table(replica);
-    const struct member_change *change = table == NULL ? NULL : lock_table_member_change(table);
-    if (change == NULL || change->kind == MEMBER_CHANGE_NONE) {
+    const struct member_change *change = table == nullptr ? nullptr : lock_table_member_change(table);
+    if (change == nullptr || change->kind == MEMBER_CHANGE_NONE) {
         return;
     }
     facts->change = (struct member_view){
@@ -33,7 +33,7 @@ static void fill(struct cluster_facts *facts, const struct service *service)
 {
     struct replica_status status = {.term = 0};
     /* While the node starts or stops, it may have no replica. It then lists no members. */
-    if (service->replica != NULL) {
+    if (service->replica != nullptr) {
         replica_status(service->replica, &status);
     }
     *facts = (struct cluster_facts){.cluster = {.leader = status.leader,
@@ -42,7 +42,7 @@ static void fill(struct cluster_facts *facts, const struct service *service)
                                                 .nodes = facts->nodes,
                                                 .n_nodes = status.n_members}};
     const struct storage_identity *identity = storage_identity(service->options.storage);
-    if (identity != NULL) {
+    if (identity != nullptr) {
         memcpy(facts->cluster.id, identity->cluster_id, sizeof facts->cluster.id);
     }
     CHECK(status.n_members <= LIMIT_MEMBERS);
@@ -60,7 +60,7 @@ static void fill(struct cluster_facts *facts, const struct service *service)
             .version = member->version,
         };
     }
-    if (service->replica != NULL) {
+    if (service->replica != nullptr) {
         fill_change(facts, service->replica);
     }
 }
@@ -70,8 +70,8 @@ static void fill(struct cluster_facts *facts, const struct service *service)
 static void fill_hosts(struct cluster_facts *facts, const struct request *request)
 {
     struct replica *replica = request->service->replica;
-    const struct lock_table *table = replica != NULL ? replica_table(replica) : NULL;
-    for (size_t i = 0; table != NULL && i < facts->cluster.n_nodes; i++) {
+    const struct lock_table *table = replica != nullptr ? replica_table(replica) : nullptr;
+    for (size_t i = 0; table != nullptr && i < facts->cluster.n_nodes; i++) {
         struct api_node *node = &facts->nodes[i];
         node->is_rebooting = lock_table_node_is_rebooting(table, slice_of(node->name));
         if (permit_covers_all(token_permit(request->token))) {
@@ -87,7 +87,7 @@ void request_show_cluster(struct request *request)
     fill(&facts, request->service);
     fill_hosts(&facts, request);
     const struct permit *permit = token_permit(request->token);
-    facts.cluster.token_role = permit != NULL ? permit_role_name(permit->role) : NULL;
+    facts.cluster.token_role = permit != nullptr ? permit_role_name(permit->role) : nullptr;
     api_answer_init(&answer);
     api_render_cluster(&facts.cluster, &answer);
     request_answer(request, &answer);

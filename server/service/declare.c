@@ -56,7 +56,7 @@ static bool check_feature_version(struct request *request)
 {
     uint32_t needed = rules_version_needed(&request->parsed.command);
     const char *awaited = replica_rules_wait_for(request->service->replica, needed);
-    if (awaited == NULL) {
+    if (awaited == nullptr) {
         return true;
     }
     struct api_answer answer;
@@ -90,14 +90,14 @@ static bool check_list_support(struct request *request, const struct timetable_d
 {
     const char *awaited = timetable_has_list(definition)
                               ? replica_rules_wait_for(request->service->replica, RULES_VERSION_CRON_LISTS)
-                              : NULL;
-    if (awaited != NULL) {
+                              : nullptr;
+    if (awaited != nullptr) {
         problem->field = "cron";
         (void)snprintf(problem->detail, sizeof problem->detail,
                        "A list of cron expressions requires cluster feature version %u: %s.", RULES_VERSION_CRON_LISTS,
                        awaited);
     }
-    return awaited == NULL;
+    return awaited == nullptr;
 }
 
 /* Normalizes the timetable that an acquire contains. If it is invalid, a form request is refused. A JSON request goes
@@ -180,7 +180,7 @@ bool request_prepare_command(struct request *request)
         return false;
     }
     if (is_admin_call(parsed)) {
-        api_complete_origin(parsed, request->token != NULL ? request->token->permit.name : slice_of(NULL));
+        api_complete_origin(parsed, request->token != nullptr ? request->token->permit.name : slice_of(nullptr));
         parsed->command.origin = parsed->origin;
     }
     return true;

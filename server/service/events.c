@@ -23,7 +23,7 @@ enum {
 static bool service_generation(const struct service *service, uint64_t *generation)
 {
     const struct storage_identity *identity = storage_identity(service->options.storage);
-    if (identity == NULL || !identity->initialised) {
+    if (identity == nullptr || !identity->initialised) {
         return false;
     }
     *generation = 0;
@@ -36,9 +36,9 @@ static bool service_generation(const struct service *service, uint64_t *generati
 uint64_t service_applied_index(void *arg)
 {
     const struct service *service = arg;
-    struct lock_table *table = service->replica == NULL ? NULL : replica_table(service->replica);
+    struct lock_table *table = service->replica == nullptr ? nullptr : replica_table(service->replica);
     struct lock_table_counts counts = {.index = 0};
-    if (table != NULL) {
+    if (table != nullptr) {
         lock_table_count(table, &counts);
     }
     return counts.index;
@@ -79,7 +79,7 @@ static void request_begin_stream(struct request *request, uint64_t generation)
 static bool service_is_caught_up(const struct service *service)
 {
     struct replica_status status;
-    if (service->stopping || service->replica == NULL || replica_table(service->replica) == NULL) {
+    if (service->stopping || service->replica == nullptr || replica_table(service->replica) == nullptr) {
         return false;
     }
     replica_status(service->replica, &status);
@@ -91,7 +91,7 @@ static bool service_is_caught_up(const struct service *service)
 static bool has_room_for_background(const struct service *service)
 {
     uint64_t slots = LIMIT_EVENT_READERS;
-    if (service->http != NULL) {
+    if (service->http != nullptr) {
         uint64_t connections = http_load(service->http).long_requests_limit;
         slots = connections < slots ? connections : slots;
     }
@@ -125,12 +125,12 @@ static bool request_try_listen(struct request *request, bool is_behind_barrier)
         return false;
     }
     /* The API token may have expired or been removed while the request waited for the read barrier. */
-    if (request->token != NULL && !request->token->is_current) {
+    if (request->token != nullptr && !request->token->is_current) {
         request_refuse(request, API_UNAUTHENTICATED,
                        "The API token has expired or was removed from this node's --tokens file.");
         return true;
     }
-    if (request->token != NULL && request->token->n_streams >= request->token->max_streams) {
+    if (request->token != nullptr && request->token->n_streams >= request->token->max_streams) {
         request_refuse_quota(request);
         return true;
     }
@@ -196,7 +196,7 @@ void service_skip_events(struct service *service)
 void service_look_who_leads(struct service *service)
 {
     struct replica_status status;
-    if (service->replica != NULL) {
+    if (service->replica != nullptr) {
         replica_status(service->replica, &status);
         subscribers_leader(service->subscribers, status.leader, status.term);
         service->reports_firings = status.role == REPLICA_LEADER && status.caught_up;

@@ -27,7 +27,7 @@ void firing_log_flush(struct firing_log *state, const struct log *log, uint64_t 
 static size_t length_through(struct slice id, const char *separators)
 {
     for (size_t i = 0; i < id.len; i++) {
-        if (strchr(separators, id.base[i]) != NULL) {
+        if (strchr(separators, id.base[i]) != nullptr) {
             return i + 1;
         }
     }
@@ -40,7 +40,7 @@ static size_t length_through(struct slice id, const char *separators)
 static struct slice team_prefix(const struct tokens *tokens, struct slice id)
 {
     size_t len = 0;
-    for (size_t i = 0; tokens != NULL && i < tokens->n; i++) {
+    for (size_t i = 0; tokens != nullptr && i < tokens->n; i++) {
         const struct permit *permit = &tokens->list[i]->permit;
         for (size_t j = 0; j < permit->n_prefixes; j++) {
             if (permit->prefixes[j].len > len && slice_begins(id, permit->prefixes[j])) {

@@ -10,18 +10,18 @@ struct health_facts service_health_facts(const struct service *service, struct r
 {
     *status = (struct replica_status){0};
     uint64_t now_ms = loop_mono_ms(service->options.loop);
-    if (service->replica != NULL) {
+    if (service->replica != nullptr) {
         replica_status(service->replica, status);
     }
     struct health_facts facts = {
         .node = service->options.node,
         .uptime_ms = now_ms - service->opened_ms,
-        .certificate_expiry_s = service->http == NULL ? 0 : http_certificate_expiry_s(service->http),
+        .certificate_expiry_s = service->http == nullptr ? 0 : http_certificate_expiry_s(service->http),
         .wall_s = loop_wall_ms(service->options.loop) / 1000,
         .stopping = service->stopping,
         .tokens_refusal = service->tokens_refusal.text,
         .tls_refusal = service->tls_refusal.text,
-        .status = service->replica == NULL ? NULL : status,
+        .status = service->replica == nullptr ? nullptr : status,
     };
     memcpy(facts.certificates, service->certificates, sizeof facts.certificates);
     if (service->stall_ns > 0 && now_ms - service->stall_seen_ms <= HEALTH_STALL_KEEP_MS) {
@@ -50,7 +50,7 @@ void service_announce_health(struct service *service)
 void service_health_timer_fired(void *arg)
 {
     struct service *service = arg;
-    if (service->replica == NULL) {
+    if (service->replica == nullptr) {
         return;
     }
     struct replica_status status;
@@ -68,7 +68,7 @@ static void health_render(const struct health_facts *facts, const struct problem
                           struct api_answer *answer)
 {
     static const struct replica_status closed = {.role = REPLICA_STARTING};
-    const struct replica_status *status = facts->status == NULL ? &closed : facts->status;
+    const struct replica_status *status = facts->status == nullptr ? &closed : facts->status;
     bool serving = can_serve && status->ready;
     struct api_reason shown[LIMIT_HEALTH_REASONS];
     struct api_reason notes[LIMIT_HEALTH_REASONS];

@@ -41,7 +41,7 @@ static bool host_select(const struct job_scope *scope, const struct host_view *w
     bool is_whole = job_scope_is_whole(scope);
     host->whole = whole;
     host->n_agents = 0;
-    host->decisive = NULL;
+    host->decisive = nullptr;
     host->states = whole->is_drained ? 1U << API_HOST_DRAINED : 0;
     host->last_down_wall_ms = 0;
     for (size_t i = 0; i < whole->n_agents; i++) {
@@ -57,7 +57,7 @@ static bool host_select(const struct job_scope *scope, const struct host_view *w
         }
         host->states |= agent->image->state == AGENT_DOWN ? 1U << API_HOST_AGENT_DOWN : 0;
     }
-    host->states |= 1U << (host->decisive == NULL ? (unsigned)API_HOST_UNKNOWN : (unsigned)host->decisive->state);
+    host->states |= 1U << (host->decisive == nullptr ? (unsigned)API_HOST_UNKNOWN : (unsigned)host->decisive->state);
     return is_whole || host->n_agents > 0;
 }
 
@@ -107,7 +107,7 @@ static size_t host_describe(const struct request *request, const struct job_scop
     *shown = (struct api_host){
         .name = host->whole->name,
         .decisive = host->decisive,
-        .drain = host->whole->is_drained ? &host->whole->drain : NULL,
+        .drain = host->whole->is_drained ? &host->whole->drain : nullptr,
         .phase = host->whole->phase,
         .phase_wall_ms = host->whole->phase_wall_ms,
         .is_idle = host->whole->is_idle,
@@ -136,7 +136,7 @@ void request_show_host(struct request *request, struct lock_table *table, struct
     struct visible_host host;
     struct api_host shown;
     job_scope_init(&scope, token_permit(request->token), (struct slice){0});
-    bool is_own = request->token != NULL && slice_equal(request->token->permit.holder, request->parsed.host);
+    bool is_own = request->token != nullptr && slice_equal(request->token->permit.holder, request->parsed.host);
     if (!lock_table_host(table, request->parsed.host, &whole) || !host_select(&scope, &whole, is_own, &host)) {
         api_render_missing(&request->parsed, answer);
         return;
@@ -224,14 +224,14 @@ static void pass_turn(struct post *turn)
     struct host_pass *pass = turn->data;
     struct request *request = pass->request;
     const struct service *service = request->service;
-    const struct lock_table *table = service->replica == NULL ? NULL : replica_table(service->replica);
-    if (table == NULL || service->stopping) {
+    const struct lock_table *table = service->replica == nullptr ? nullptr : replica_table(service->replica);
+    if (table == nullptr || service->stopping) {
         pass_close(pass);
         request_refuse_status(request, OPERATION_NOT_READY);
         return;
     }
     pass->work = 0;
-    lock_table_visit_hosts(table, pass->visited.len > 0 ? buffer_slice(&pass->visited) : slice_of(NULL), pass_visit,
+    lock_table_visit_hosts(table, pass->visited.len > 0 ? buffer_slice(&pass->visited) : slice_of(nullptr), pass_visit,
                            pass);
     if (pass->work >= TURN_WORK) {
         loop_post(service->options.loop, turn);
@@ -240,7 +240,7 @@ static void pass_turn(struct post *turn)
     struct api_answer answer;
     api_answer_init(&answer);
     api_render_hosts(pass->counts, buffer_slice(&pass->items),
-                     pass->has_more ? buffer_slice(&pass->last_item) : slice_of(NULL), &answer);
+                     pass->has_more ? buffer_slice(&pass->last_item) : slice_of(nullptr), &answer);
     pass_close(pass);
     request_answer(request, &answer);
 }
@@ -248,7 +248,7 @@ static void pass_turn(struct post *turn)
 void request_list_hosts(struct request *request)
 {
     struct host_pass *pass = calloc(1, sizeof *pass);
-    CHECK(pass != NULL);
+    CHECK(pass != nullptr);
     pass->request = request;
     pass->turn = (struct post){.run = pass_turn, .data = pass};
     job_scope_init(&pass->scope, token_permit(request->token), request->parsed.list.prefix);

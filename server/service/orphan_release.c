@@ -13,7 +13,7 @@
 void key_draw(const struct service *service, char key[MADE_KEY_TEXT_BYTES])
 {
     struct digest128 drawn;
-    _Static_assert(sizeof drawn.bytes == MADE_KEY_BYTES, "a key is printed as a digest is");
+    static_assert(sizeof drawn.bytes == MADE_KEY_BYTES, "a key is printed as a digest is");
     loop_random(service->options.loop, drawn.bytes, sizeof drawn.bytes);
     digest128_print(&drawn, key);
 }
@@ -59,7 +59,7 @@ static const char *lost_client_message(const struct request *request)
     if (waiter_is_revoked(request)) {
         return "grant released: its API token was removed";
     }
-    return exchange_is_gone(request->exchange) ? "grant released: its client disconnected" : NULL;
+    return exchange_is_gone(request->exchange) ? "grant released: its client disconnected" : nullptr;
 }
 
 static void orphan_release_respond(struct request *request)
@@ -74,7 +74,7 @@ static void orphan_release_respond(struct request *request)
     } else {
         request_send_given_back(request, slice_of(key));
     }
-    request->exchange = NULL;
+    request->exchange = nullptr;
 }
 
 /* Starts to release the grant, and then sends the response. `acquire` and `outcome` are passed to give_back_start. The
@@ -99,10 +99,10 @@ bool orphan_release_granted(struct request *request, const struct outcome *outco
         return false;
     }
     const char *message = lost_client_message(request);
-    if (message == NULL && outcome->code == OUTCOME_GRANT_ENDED) {
+    if (message == nullptr && outcome->code == OUTCOME_GRANT_ENDED) {
         message = "grant released: it ended before its client was told";
     }
-    if (message == NULL) {
+    if (message == nullptr) {
         return false;
     }
     orphan_release_begin(request, message, &request->parsed.command.acquire, outcome);
@@ -115,13 +115,13 @@ bool orphan_release_unknown(struct request *request)
         return false;
     }
     const char *message = lost_client_message(request);
-    if (message == NULL && request->parsed.command.acquire.lets_expire && request->parsed.wants_text) {
+    if (message == nullptr && request->parsed.command.acquire.lets_expire && request->parsed.wants_text) {
         message = "grant released: its client got 504";
     }
     struct command kept; /* a deep copy, because its strings must outlive the exchange */
-    if (message == NULL || !copy_command(&request->arena, &request->parsed.command, &kept)) {
+    if (message == nullptr || !copy_command(&request->arena, &request->parsed.command, &kept)) {
         return false;
     }
-    orphan_release_begin(request, message, &kept.acquire, NULL);
+    orphan_release_begin(request, message, &kept.acquire, nullptr);
     return true;
 }

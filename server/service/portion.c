@@ -14,8 +14,8 @@ bool portion_is_full(const struct portion *portion)
 
 void portion_add(struct portion *portion, const struct service *service, struct slice schedule_id)
 {
-    const struct lock_table *table = service->replica == NULL ? NULL : replica_table(service->replica);
-    portion->cost += table == NULL ? 0 : lock_table_schedule_cost(table, schedule_id);
+    const struct lock_table *table = service->replica == nullptr ? nullptr : replica_table(service->replica);
+    portion->cost += table == nullptr ? 0 : lock_table_schedule_cost(table, schedule_id);
 }
 
 void portion_add_declaration(struct portion *portion)

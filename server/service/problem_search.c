@@ -188,7 +188,7 @@ void problem_search_removals(const struct problem_search *search, const struct l
  * in their text, and the metrics must not contain the same series twice. */
 static bool repeats_series(const struct problem *problem, const struct problem *before)
 {
-    return before != NULL && before->kind == problem->kind && strcmp(before->code, problem->code) == 0 &&
+    return before != nullptr && before->kind == problem->kind && strcmp(before->code, problem->code) == 0 &&
            slice_equal(buffer_slice(&before->name), buffer_slice(&problem->name));
 }
 
@@ -196,7 +196,7 @@ void problems_render_metrics(const struct problem_list *list, struct buffer *tex
 {
     static const char family[] = "baton_problem";
     exposition_family(text, family, "gauge", "1 for each problem of a host or the cluster, acknowledged or not.");
-    const struct problem *before = NULL;
+    const struct problem *before = nullptr;
     for (size_t i = 0; i < problem_list_size(list); i++) {
         const struct problem *problem = problem_list_at(list, i);
         if (problem->is_note || repeats_series(problem, before)) {

@@ -55,8 +55,8 @@ static void show_schedule(struct request *request, struct lock_table *table, str
     lock_table_view(table, id, &view);
     lock_table_statistics(table, id, &statistics);
     struct timetable_view *timetable = request->service->timetables;
-    api_render_schedule(&policy, view.has_last_run ? &view.last_run : NULL, &statistics,
-                        lock_table_timetable(table, id, timetable) ? timetable : NULL, answer);
+    api_render_schedule(&policy, view.has_last_run ? &view.last_run : nullptr, &statistics,
+                        lock_table_timetable(table, id, timetable) ? timetable : nullptr, answer);
 }
 
 static void show_timetable(struct request *request, struct lock_table *table, struct api_answer *answer)
@@ -298,7 +298,7 @@ static void render_read(struct request *request, struct lock_table *table, struc
 static void request_show(struct request *request)
 {
     struct lock_table *table = replica_table(request->service->replica);
-    if (table == NULL) {
+    if (table == nullptr) {
         request_refuse_status(request, OPERATION_NOT_READY);
         return;
     }

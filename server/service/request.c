@@ -12,24 +12,24 @@ struct request *request_take(struct service *service)
 {
     struct request *request = service->free;
     if (service->in_use == service->options.requests) {
-        return NULL;
+        return nullptr;
     }
-    if (request == NULL) {
+    if (request == nullptr) {
         request = calloc(1, sizeof *request);
-        CHECK(request != NULL);
+        CHECK(request != nullptr);
         request->service = service;
         arena_init(&request->arena, LIMIT_REQUEST_BYTES);
     } else {
         service->free = request->next;
     }
     service->in_use++;
-    request->next = NULL;
+    request->next = nullptr;
     request->key_is_made = false;
     request->gives_back = false;
     request->n_forgotten = 0;
     request->has_portion_done = false;
     request->wait = (struct wait){0};
-    request->token = NULL;
+    request->token = nullptr;
     request->asked_renewals = (struct renew_batch_command){0};
     request->began_ns = loop_mono_ns(service->options.loop);
     return request;
@@ -37,7 +37,7 @@ struct request *request_take(struct service *service)
 
 void request_release(struct request *request)
 {
-    if (request->batch != NULL) {
+    if (request->batch != nullptr) {
         acquire_batch_end_item(request);
         return;
     }
@@ -45,8 +45,8 @@ void request_release(struct request *request)
     arena_clear(&request->arena);
     buffer_close(&request->renewal_results);
     token_let_go(request->token);
-    request->token = NULL;
-    request->exchange = NULL;
+    request->token = nullptr;
+    request->exchange = nullptr;
     request->next = service->free;
     service->free = request;
     service->in_use--;
@@ -55,7 +55,7 @@ void request_release(struct request *request)
 
 void request_pool_close(struct service *service)
 {
-    while (service->free != NULL) {
+    while (service->free != nullptr) {
         struct request *request = service->free;
         service->free = request->next;
         arena_close(&request->arena);
@@ -65,8 +65,8 @@ void request_pool_close(struct service *service)
 
 void request_queue_add(struct request_queue *queue, struct request *request)
 {
-    request->next = NULL;
-    if (queue->last == NULL) {
+    request->next = nullptr;
+    if (queue->last == nullptr) {
         queue->first = request;
     } else {
         queue->last->next = request;
@@ -78,9 +78,9 @@ struct request *request_queue_take(struct request_queue *queue)
 {
     struct request *request = queue->first;
     queue->first = request->next;
-    if (queue->first == NULL) {
-        queue->last = NULL;
+    if (queue->first == nullptr) {
+        queue->last = nullptr;
     }
-    request->next = NULL;
+    request->next = nullptr;
     return request;
 }

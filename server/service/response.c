@@ -13,7 +13,7 @@ enum {
     ANSWER_HEADER_BYTES = 64, /* the room for one header's name and a short value */
     UNAUTHENTICATED_STATUS = 401,
 };
-_Static_assert(LIMIT_NAME_BYTES + LEADER_TEXT_BYTES + LIMIT_OCCURRENCE_BYTES + ANSWER_HEADERS * ANSWER_HEADER_BYTES <=
+static_assert(LIMIT_NAME_BYTES + LEADER_TEXT_BYTES + LIMIT_OCCURRENCE_BYTES + ANSWER_HEADERS * ANSWER_HEADER_BYTES <=
                    LIMIT_HTTP_ANSWER_BYTES - HTTP_OWN_HEADER_BYTES,
                "http keeps room for the longest headers");
 
@@ -24,14 +24,14 @@ static const char *service_leader(struct service *service)
         service->leader_is_stale = false;
         service->leader_seen_ms = now_ms;
         service->leader_http[0] = 0;
-        if (service->replica != NULL) {
+        if (service->replica != nullptr) {
             struct replica_status status;
             replica_status(service->replica, &status);
             (void)snprintf(service->leader_http, sizeof service->leader_http, "%s",
-                           status.leader_http == NULL ? "" : status.leader_http);
+                           status.leader_http == nullptr ? "" : status.leader_http);
         }
     }
-    return service->leader_http[0] == 0 ? NULL : service->leader_http;
+    return service->leader_http[0] == 0 ? nullptr : service->leader_http;
 }
 
 void answer_headers_add(struct answer_headers *headers, const char *name, const char *value)
@@ -45,10 +45,10 @@ void answer_headers_fill(struct answer_headers *headers, struct service *service
     const char *leader = service_leader(service);
     headers->n = 0;
     answer_headers_add(headers, "Baton-Node", service->options.node);
-    if (leader != NULL) {
+    if (leader != nullptr) {
         answer_headers_add(headers, "Baton-Leader", leader);
     }
-    if (answer->content_type != NULL) {
+    if (answer->content_type != nullptr) {
         answer_headers_add(headers, "Content-Type", answer->content_type);
     }
     if (answer->status == UNAUTHENTICATED_STATUS) {
@@ -111,7 +111,7 @@ void request_note_admin(const struct request *request, unsigned status)
 {
     const struct service *service = request->service;
     const struct token *token = request->token;
-    if (token == NULL || token->permit.role != PERMIT_ADMIN || !is_admin_call(&request->parsed)) {
+    if (token == nullptr || token->permit.role != PERMIT_ADMIN || !is_admin_call(&request->parsed)) {
         return;
     }
     struct api_admin_call call = {
@@ -127,7 +127,7 @@ void request_note_admin(const struct request *request, unsigned status)
 
 static void request_send(struct request *request, struct api_answer *answer)
 {
-    if (request->batch != NULL) {
+    if (request->batch != nullptr) {
         acquire_batch_keep_result(request, buffer_slice(&answer->body));
         return;
     }
@@ -140,7 +140,7 @@ void service_refuse(struct service *service, struct exchange *exchange, enum api
 {
     struct api_answer answer;
     api_answer_init_for(&answer, exchange_path(exchange));
-    api_render_problem(code, NULL, detail, &answer);
+    api_render_problem(code, nullptr, detail, &answer);
     struct metrics_answer counted = {
         .route = API_ROUTE_NONE,
         .method = exchange_method(exchange),
@@ -169,7 +169,7 @@ void request_send_problem(struct request *request, enum api_code code, const cha
 {
     struct api_answer answer;
     request_init_answer(request, &answer);
-    api_render_problem(code, NULL, detail, &answer);
+    api_render_problem(code, nullptr, detail, &answer);
     request_send(request, &answer);
     api_answer_close(&answer);
 }
@@ -216,12 +216,12 @@ static const char *not_ready_detail(const struct request *request)
 
 static bool node_awaits_leader(const struct service *service)
 {
-    if (service->stopping || service->replica == NULL) {
+    if (service->stopping || service->replica == nullptr) {
         return false;
     }
     struct replica_status status;
     replica_status(service->replica, &status);
-    return status.leader == NULL && (status.role == REPLICA_FOLLOWER || status.role == REPLICA_CANDIDATE);
+    return status.leader == nullptr && (status.role == REPLICA_FOLLOWER || status.role == REPLICA_CANDIDATE);
 }
 
 void request_refuse_status(struct request *request, enum operation_status status)
@@ -261,6 +261,6 @@ void request_refuse_status(struct request *request, enum operation_status status
     const struct slice *key = api_request_key(&request->parsed);
     struct api_answer answer;
     request_init_answer(request, &answer);
-    api_render_unknown(&request->parsed, key != NULL ? *key : (struct slice){0}, &answer);
+    api_render_unknown(&request->parsed, key != nullptr ? *key : (struct slice){0}, &answer);
     request_answer(request, &answer);
 }

@@ -40,7 +40,7 @@ struct scrapes {
 
 static struct lock_table *service_table(const struct service *service)
 {
-    return service->replica == NULL ? NULL : replica_table(service->replica);
+    return service->replica == nullptr ? nullptr : replica_table(service->replica);
 }
 
 /* Returns the lock table if this node is the leader, and so exports the series about schedules. Returns NULL otherwise,
@@ -48,10 +48,10 @@ static struct lock_table *service_table(const struct service *service)
 static struct lock_table *table_to_tell(const struct service *service)
 {
     struct replica_status status = {.role = REPLICA_STARTING};
-    if (service->replica != NULL) {
+    if (service->replica != nullptr) {
         replica_status(service->replica, &status);
     }
-    return status.role == REPLICA_LEADER && status.ready ? service_table(service) : NULL;
+    return status.role == REPLICA_LEADER && status.ready ? service_table(service) : nullptr;
 }
 
 /* Appends the `baton_problem` series. They come from `search` if it is complete and this node is still the leader.
@@ -59,13 +59,13 @@ static struct lock_table *table_to_tell(const struct service *service)
 static void scrape_put_problems(const struct service *service, const struct problem_search *search, struct buffer *text)
 {
     struct problem_list own = {0};
-    if (search == NULL || !search->is_done || table_to_tell(service) == NULL) {
+    if (search == nullptr || !search->is_done || table_to_tell(service) == nullptr) {
         struct replica_status status;
         const struct health_facts facts = service_health_facts(service, &status);
         members_add_own_health(&facts, (struct node_hosts){.table = service_table(service)}, &own);
-        search = NULL;
+        search = nullptr;
     }
-    problems_render_metrics(search != NULL ? search->list : &own, text);
+    problems_render_metrics(search != nullptr ? search->list : &own, text);
     problem_list_close(&own);
 }
 
@@ -82,7 +82,7 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
     struct lock_table *table = service_table(service);
     uint64_t now_ms = loop_mono_ms(service->options.loop);
     struct http_load load = {0};
-    if (service->http != NULL) {
+    if (service->http != nullptr) {
         load = http_load(service->http);
     }
     struct metrics_facts facts = {
@@ -92,25 +92,25 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
         .subscribers = service->subscribers,
         .schedules = schedules,
         .n_families_rendered = text->n_families,
-        .connections = service->http == NULL ? 0 : http_connections(service->http),
+        .connections = service->http == nullptr ? 0 : http_connections(service->http),
         .long_requests = load.long_requests,
         .long_requests_limit = load.long_requests_limit,
         .evictions = load.evictions,
         .requests_in_flight = service->in_use,
-        .certificate_expiry_s = service->http == NULL ? 0 : http_certificate_expiry_s(service->http),
-        .log_lines_dropped = service->options.log_writer == NULL ? 0 : service->options.log_writer->dropped_total,
+        .certificate_expiry_s = service->http == nullptr ? 0 : http_certificate_expiry_s(service->http),
+        .log_lines_dropped = service->options.log_writer == nullptr ? 0 : service->options.log_writer->dropped_total,
     };
     storage_figures(service->options.storage, &storage);
     process_look(&service->process, now_ms, &process);
-    if (service->replica != NULL) {
+    if (service->replica != nullptr) {
         replica_status(service->replica, &status);
         facts.status = &status;
     }
-    if (table != NULL) {
+    if (table != nullptr) {
         lock_table_count(table, &counts);
         facts.counts = &counts;
     }
-    if (table_to_tell(service) != NULL) {
+    if (table_to_tell(service) != nullptr) {
         const struct list_query all = {.limit = LIMIT_LIST};
         bool more = false;
         fleetlock_stats_collect(table, service->page.locks, &facts.fleetlock_stats);
@@ -138,10 +138,10 @@ static bool scrape_gather_fleet(struct service *service, struct lock_table *tabl
     const struct status_time now = service_status_time(service);
     uint64_t end_ns = loop_mono_ns(service->options.loop) + STATUS_PORTION_NS;
     struct problem_search *search = &service->scrapes->search;
-    if (search->list == NULL) {
+    if (search->list == nullptr) {
         *search = (struct problem_search){
             .service = service, .list = &service->scrapes->problems, .permit = permit, .wall_ms = now.wall_ms};
-        job_scope_init(&search->scope, permit, slice_of(NULL));
+        job_scope_init(&search->scope, permit, slice_of(nullptr));
     }
     while (!search->is_done && loop_mono_ns(service->options.loop) < end_ns) {
         if (fleet->is_done) {
@@ -158,7 +158,7 @@ static bool scrape_gather(struct service *service)
     struct lock_table *table = table_to_tell(service);
     const struct permit *permit = token_permit(service->scrapes->now.first->token);
     struct schedule_metrics *schedules = &service->scrapes->schedules;
-    if (table == NULL) {
+    if (table == nullptr) {
         return false;
     }
     if (!scrape_gather_fleet(service, table, permit, &schedules->fleet)) {
@@ -195,9 +195,9 @@ static void scrapes_begin_next(struct service *service)
     scrapes->is_gathered = false;
     struct request_queue waiting = scrapes->next;
     scrapes->now = scrapes->next = (struct request_queue){0};
-    while (waiting.first != NULL) {
+    while (waiting.first != nullptr) {
         struct request *request = request_queue_take(&waiting);
-        bool is_now = scrapes->now.first == NULL || requests_see_the_same(scrapes->now.first, request);
+        bool is_now = scrapes->now.first == nullptr || requests_see_the_same(scrapes->now.first, request);
         request_queue_add(is_now ? &scrapes->now : &scrapes->next, request);
     }
 }
@@ -211,10 +211,10 @@ static void scrapes_turn(struct post *post)
     } else if (!schedule_metrics_render_portion(&scrapes->schedules, &scrapes->text.n_families, &scrapes->text.bytes)) {
         scrape_answer(request_queue_take(&scrapes->now), &scrapes->schedules, &scrapes->search, &scrapes->text);
     }
-    if (scrapes->now.first == NULL) {
+    if (scrapes->now.first == nullptr) {
         scrapes_begin_next(service);
     }
-    if (scrapes->now.first != NULL) {
+    if (scrapes->now.first != nullptr) {
         loop_post(service->options.loop, post);
     }
 }
@@ -225,17 +225,17 @@ void request_scrape(struct request *request)
     struct scrapes *scrapes = service->scrapes;
     struct lock_table *table = table_to_tell(service);
     struct lock_table_counts counts = {.policies = 0};
-    if (table != NULL) {
+    if (table != nullptr) {
         lock_table_count(table, &counts);
     }
     bool is_empty = counts.schedules == 0 && counts.agents == 0 && counts.drains == 0;
     if (is_empty || service->stopping) {
-        const struct schedule_metrics none = {.fleet.is_done = is_empty && table != NULL};
-        scrape_answer(request, &none, NULL, &(struct scrape_text){0});
+        const struct schedule_metrics none = {.fleet.is_done = is_empty && table != nullptr};
+        scrape_answer(request, &none, nullptr, &(struct scrape_text){0});
         return;
     }
     bool is_late =
-        scrapes->is_gathered || (scrapes->now.first != NULL && !requests_see_the_same(scrapes->now.first, request));
+        scrapes->is_gathered || (scrapes->now.first != nullptr && !requests_see_the_same(scrapes->now.first, request));
     request_queue_add(is_late ? &scrapes->next : &scrapes->now, request);
     loop_post(service->options.loop, &scrapes->turn);
 }
@@ -245,7 +245,7 @@ void request_scrape(struct request *request)
 void scrapes_open(struct service *service)
 {
     service->scrapes = calloc(1, sizeof *service->scrapes);
-    CHECK(service->scrapes != NULL);
+    CHECK(service->scrapes != nullptr);
     service->scrapes->turn = (struct post){.run = scrapes_turn, .data = service};
     schedule_metrics_init(&service->scrapes->schedules);
 }
@@ -253,9 +253,9 @@ void scrapes_open(struct service *service)
 void scrapes_end(struct service *service)
 {
     struct scrapes *scrapes = service->scrapes;
-    while (scrapes->now.first != NULL) {
+    while (scrapes->now.first != nullptr) {
         scrape_answer(request_queue_take(&scrapes->now), &scrapes->schedules, &scrapes->search, &scrapes->text);
-        if (scrapes->now.first == NULL) {
+        if (scrapes->now.first == nullptr) {
             scrapes_begin_next(service);
         }
     }
@@ -265,7 +265,7 @@ void scrapes_end(struct service *service)
 
 void scrapes_close(struct service *service)
 {
-    CHECK(service->scrapes->now.first == NULL);
+    CHECK(service->scrapes->now.first == nullptr);
     scrapes_end(service);
     free(service->scrapes);
 }

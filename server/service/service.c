@@ -25,10 +25,10 @@ static bool request_parse(struct request *request, struct api_answer *problem)
 {
     size_t n_query;
     const struct http_pair *query = exchange_query(request->exchange, &n_query);
-    struct api_pair *pairs = NULL;
+    struct api_pair *pairs = nullptr;
     if (n_query > 0) {
         pairs = arena_alloc(&request->arena, n_query * sizeof *pairs);
-        if (pairs == NULL) {
+        if (pairs == nullptr) {
             request->parsed.route = API_ROUTE_NONE;
             api_render_problem(API_INVALID_FIELD, "query", "There are too many query parameters: send fewer.", problem);
             return false;
@@ -44,13 +44,13 @@ static bool request_parse(struct request *request, struct api_answer *problem)
         .n_query = n_query,
         .body = exchange_body(request->exchange),
     };
-    input.content_type = exchange_header(request->exchange, "Content-Type", NULL);
-    input.accept = exchange_header(request->exchange, "Accept", NULL);
+    input.content_type = exchange_header(request->exchange, "Content-Type", nullptr);
+    input.accept = exchange_header(request->exchange, "Accept", nullptr);
     input.has_fleetlock = request->service->options.has_fleetlock;
-    input.fleet_lock_protocol = exchange_header(request->exchange, "fleet-lock-protocol", NULL);
-    input.last_event_id = exchange_header(request->exchange, "Last-Event-ID", NULL);
-    input.actor = exchange_header(request->exchange, "Baton-Actor", NULL);
-    input.reason = exchange_header(request->exchange, "Baton-Reason", NULL);
+    input.fleet_lock_protocol = exchange_header(request->exchange, "fleet-lock-protocol", nullptr);
+    input.last_event_id = exchange_header(request->exchange, "Last-Event-ID", nullptr);
+    input.actor = exchange_header(request->exchange, "Baton-Actor", nullptr);
+    input.reason = exchange_header(request->exchange, "Baton-Reason", nullptr);
     input.idempotency_key = exchange_header(request->exchange, "Idempotency-Key", &input.n_idempotency_keys);
     return api_parse(&input, &request->arena, &request->parsed, problem);
 }
@@ -68,9 +68,9 @@ static const char *request_refuse_browser(const struct request *request)
     struct csrf_headers headers = {
         .host = exchange_header(exchange, "Host", &hosts),
         .origin = exchange_header(exchange, "Origin", &origins),
-        .page_origin = exchange_header(exchange, "Baton-Origin", NULL),
+        .page_origin = exchange_header(exchange, "Baton-Origin", nullptr),
         .sec_fetch_site = exchange_header(exchange, "Sec-Fetch-Site", &sites),
-        .user_agent = exchange_header(exchange, "User-Agent", NULL),
+        .user_agent = exchange_header(exchange, "User-Agent", nullptr),
         .has_sec_fetch = exchange_count_headers(exchange, "Sec-Fetch-") > modes,
         .opens_page = api_route_kind(route) == API_KIND_FILE && slice_equal(mode, slice_of("navigate")),
         .loads_asset = route == API_ASSET,
@@ -78,9 +78,9 @@ static const char *request_refuse_browser(const struct request *request)
     };
     headers.ambiguous = hosts > 1 || origins > 1 || sites > 1;
     const struct service *service = request->service;
-    const struct slice *known = service->tokens == NULL ? service->options.hosts : NULL;
+    const struct slice *known = service->tokens == nullptr ? service->options.hosts : nullptr;
     const char *refused = csrf_refuse(&headers, known, service->options.n_hosts);
-    if (refused == NULL || known == NULL || service->replica == NULL) {
+    if (refused == nullptr || known == nullptr || service->replica == nullptr) {
         return refused;
     }
     struct slice members[LIMIT_MEMBERS]; /* `options.hosts` lacks the nodes that joined after startup */
@@ -98,7 +98,7 @@ static void request_forbid(struct request *request, const char *reason)
 {
     enum { SHOWN_HOST_BYTES = 128 };
     char detail[512];
-    struct slice host = exchange_header(request->exchange, "Host", NULL);
+    struct slice host = exchange_header(request->exchange, "Host", nullptr);
     size_t shown = 0;
     while (shown < host.len && shown < SHOWN_HOST_BYTES && isgraph(host.base[shown])) {
         shown++;
@@ -132,7 +132,7 @@ static void request_dispatch(struct request *request)
         request_answer_locally(request);
     } else if (kind == API_KIND_FILE) {
         request_hand_out(request);
-    } else if (service->stopping || service->replica == NULL) {
+    } else if (service->stopping || service->replica == nullptr) {
         request_refuse_closed(request);
     } else if (request->parsed.route == API_BACKUP) {
         request_back_up(request);
@@ -150,14 +150,14 @@ static void request_dispatch(struct request *request)
 /* With LIMIT_REQUESTS objects, the pool can't run out, so service_request refuses a request for lack of an object only
  * if the pool is smaller. That matters because this refusal comes before parsing: it would also hit health checks and
  * metrics, and baton_lock_acquire_total would not count the refused acquires. */
-_Static_assert(LIMIT_CONNECTIONS + LIMIT_GIVE_BACKS <= LIMIT_REQUESTS,
+static_assert(LIMIT_CONNECTIONS + LIMIT_GIVE_BACKS <= LIMIT_REQUESTS,
                "each connection has at most one request under way, beside the grants that are being given back");
 
 void service_request(void *arg, struct exchange *exchange)
 {
     struct service *service = arg;
     struct request *request = request_take(service);
-    if (request == NULL) {
+    if (request == nullptr) {
         service_refuse(
             service, exchange, API_OVERLOADED,
             "Too many requests are pending on this node, so nothing was changed. Send the request again later.");
@@ -172,7 +172,7 @@ void service_request(void *arg, struct exchange *exchange)
     }
     api_answer_close(&problem);
     const char *refused = request_refuse_browser(request);
-    if (refused != NULL) {
+    if (refused != nullptr) {
         request_forbid(request, refused);
         return;
     }
@@ -200,7 +200,7 @@ size_t service_body_limit(void *arg, struct slice method, struct slice path)
 struct service *service_open(const struct service_options *options)
 {
     struct service *service = calloc(1, sizeof *service);
-    CHECK(service != NULL);
+    CHECK(service != nullptr);
     service->options = *options;
     service->opened_ms = loop_mono_ms(options->loop);
     service->leader_is_stale = true;
@@ -290,7 +290,7 @@ void service_detach(struct service *service)
 {
     scrapes_end(service);
     status_queue_end(service);
-    service->replica = NULL;
+    service->replica = nullptr;
     service->leader_is_stale = true;
 }
 

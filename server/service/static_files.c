@@ -21,7 +21,7 @@ enum {
     SHORT_HEADER_BYTES = 64,
     PERMANENT_REDIRECT = 308,
 };
-_Static_assert(LIMIT_NAME_BYTES + LEADER_TEXT_BYTES + sizeof PAGE_POLICY + ANSWER_HEADERS * SHORT_HEADER_BYTES <=
+static_assert(LIMIT_NAME_BYTES + LEADER_TEXT_BYTES + sizeof PAGE_POLICY + ANSWER_HEADERS * SHORT_HEADER_BYTES <=
                    LIMIT_HTTP_ANSWER_BYTES - HTTP_OWN_HEADER_BYTES,
                "http keeps room for the longest headers");
 

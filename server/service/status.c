@@ -139,7 +139,7 @@ static void show_job(const struct request *request, const struct job_summary *su
     struct job_status job;
     struct api_job_detail detail;
     if (!find_job(request->service, summary, now, &job)) {
-        api_render_problem(API_NOT_FOUND, NULL, "There is no job with this id. GET /status lists the jobs.", answer);
+        api_render_problem(API_NOT_FOUND, nullptr, "There is no job with this id. GET /status lists the jobs.", answer);
         return;
     }
     if (job.state == JOB_OK || job.state == JOB_NEW) {
@@ -158,11 +158,11 @@ static void prepare_ack(struct request *request, const struct job_summary *summa
     struct job_status job;
     struct job_causes causes;
     if (!status_of_job(replica_table(request->service->replica), summary, now, &job)) {
-        api_render_problem(API_NOT_FOUND, NULL, "There is no job with this id. GET /status lists the jobs.", answer);
+        api_render_problem(API_NOT_FOUND, nullptr, "There is no job with this id. GET /status lists the jobs.", answer);
         return;
     }
     if ((JOB_STATE_BIT(job.state) & JOB_STATES_PROBLEM) == 0 || job.is_participant) {
-        api_render_problem(API_NOT_FOUND, NULL,
+        api_render_problem(API_NOT_FOUND, nullptr,
                            job.is_participant ? "This is one host of a rolling job. Acknowledge the job itself."
                                               : "The job has no problem to acknowledge.",
                            answer);
@@ -187,7 +187,7 @@ static void rounds_add_host(void *arg, struct slice host, const struct firing_vi
 {
     struct job_page *page = arg;
     struct firing_view shown = *firing;
-    shown.message = page->answer.body.len < LIMIT_JOB_PAGE_BYTES ? shown.message : slice_of(NULL);
+    shown.message = page->answer.body.len < LIMIT_JOB_PAGE_BYTES ? shown.message : slice_of(nullptr);
     api_render_rounds_host(&page->rounds.round, host, &shown, &page->answer);
 }
 
@@ -302,7 +302,7 @@ static void page_add(struct job_page *page, const struct request *request, struc
     if (wants_detail) {
         find_detail(request->service, &page->summary, &job, now.wall_ms, &detail);
     }
-    api_render_jobs_item(&job, wants_detail ? &detail : NULL, &page->answer);
+    api_render_jobs_item(&job, wants_detail ? &detail : nullptr, &page->answer);
     name_copy_set(&page->last, job.id);
     page->room--;
 }
@@ -334,7 +334,7 @@ static bool page_admit_match(struct job_page *page)
 static void page_end(struct job_page *page, const struct request *request, const struct lock_table *table)
 {
     const struct api_jobs_summary summary = {.counts = page->counts_apart ? page->counter.counts : page->scan.counts,
-                                             .next = page->has_more ? name_copy_get(&page->last) : slice_of(NULL),
+                                             .next = page->has_more ? name_copy_get(&page->last) : slice_of(nullptr),
                                              .wall_ms = page->wall_ms,
                                              .is_restored = status_is_restored(table),
                                              .is_first = request->parsed.list.after_id.len == 0,
@@ -440,7 +440,7 @@ static void status_queue_turn(struct post *post)
     struct service *service = post->data;
     const struct request_queue *requests = &service->status_queue->requests;
     struct lock_table *table = replica_table(service->replica);
-    if (table == NULL) {
+    if (table == nullptr) {
         status_queue_end(service);
         return;
     }
@@ -448,8 +448,8 @@ static void status_queue_turn(struct post *post)
     uint64_t end_ns = loop_mono_ns(service->options.loop) + STATUS_PORTION_NS;
     do {
         status_queue_step(service, table, now);
-    } while (requests->first != NULL && loop_mono_ns(service->options.loop) < end_ns);
-    if (requests->first != NULL) {
+    } while (requests->first != nullptr && loop_mono_ns(service->options.loop) < end_ns);
+    if (requests->first != nullptr) {
         loop_post(service->options.loop, post);
     }
 }
@@ -468,7 +468,7 @@ void request_show_status(struct request *request)
 void status_queue_open(struct service *service)
 {
     service->status_queue = calloc(1, sizeof *service->status_queue);
-    CHECK(service->status_queue != NULL);
+    CHECK(service->status_queue != nullptr);
     service->status_queue->turn = (struct post){.run = status_queue_turn, .data = service};
 }
 
@@ -480,7 +480,7 @@ void status_queue_end(struct service *service)
         problem_list_close(&queue->page.problems);
         queue->has_begun = false;
     }
-    while (queue->requests.first != NULL) {
+    while (queue->requests.first != nullptr) {
         request_refuse_status(request_queue_take(&queue->requests), OPERATION_NOT_READY);
     }
     loop_post_cancel(service->options.loop, &queue->turn);

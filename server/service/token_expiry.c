@@ -19,7 +19,7 @@ enum { LOG_INTERVAL_MS = 3600000, PROBES = 16 };
 /* Records a use. Returns false if it must not be logged: it was logged recently, or there is no free slot for it. */
 static bool log_admit(struct token_expiry_log *log, struct logged_use use, uint64_t now_ms)
 {
-    struct logged_use *vacant = NULL;
+    struct logged_use *vacant = nullptr;
     for (size_t i = 0; i < PROBES; i++) {
         struct logged_use *slot = &log->uses[(use.hash + i) % LIMIT_TOKEN_ADDRESSES];
         if (slot->until_ms <= now_ms) {
@@ -28,10 +28,10 @@ static bool log_admit(struct token_expiry_log *log, struct logged_use use, uint6
             return false;
         }
     }
-    if (vacant != NULL) {
+    if (vacant != nullptr) {
         *vacant = use;
     }
-    return vacant != NULL;
+    return vacant != nullptr;
 }
 
 static void log_use(const struct request *request, const char *expires, bool has_expired)

@@ -12,10 +12,10 @@ static void wait_count_for(struct wait *wait, struct token *token)
 {
     struct token *before = wait->token;
     wait->token = token_use(token);
-    if (token != NULL) {
+    if (token != nullptr) {
         token->n_waiters++;
     }
-    if (before != NULL) {
+    if (before != nullptr) {
         before->n_waiters--;
         token_let_go(before);
     }
@@ -24,7 +24,7 @@ static void wait_count_for(struct wait *wait, struct token *token)
 static enum wait_denial waiter_find_denial(struct request *request)
 {
     const struct token *token = request->token;
-    if (token != NULL && token->n_waiters >= token->max_waiters) {
+    if (token != nullptr && token->n_waiters >= token->max_waiters) {
         return WAIT_OVER_QUOTA;
     }
     return exchange_admit_long(request->exchange) ? WAIT_NOT_DENIED : WAIT_NO_CONNECTION;
@@ -52,7 +52,7 @@ enum wait_admission waiter_admit(struct request *request)
 void waiter_end(struct request *request)
 {
     chain_remove(&request->wait.link);
-    wait_count_for(&request->wait, NULL);
+    wait_count_for(&request->wait, nullptr);
 }
 
 bool waiter_is_revoked(const struct request *request)
@@ -112,15 +112,15 @@ static void waiter_check_token(struct request *request)
 {
     struct service *service = request->service;
     struct token *newer = tokens_find_successor(service->tokens, request->wait.token);
-    if (newer != NULL && newer->is_current && permit_refuse(&newer->permit, &request->parsed.command) == NULL) {
+    if (newer != nullptr && newer->is_current && permit_refuse(&newer->permit, &request->parsed.command) == nullptr) {
         wait_count_for(&request->wait, newer);
         return;
     }
-    request->wait.denial = newer == NULL       ? WAIT_TOKEN_REMOVED
+    request->wait.denial = newer == nullptr       ? WAIT_TOKEN_REMOVED
                            : newer->is_current ? WAIT_TOKEN_NARROWED
                                                : WAIT_TOKEN_EXPIRED;
     waiter_end(request);
-    if (service->replica != NULL) {
+    if (service->replica != nullptr) {
         replica_cancel(service->replica, &request->operation);
     }
 }
@@ -128,10 +128,10 @@ static void waiter_check_token(struct request *request)
 void waiters_check_tokens(struct service *service)
 {
     struct chain_link *next;
-    for (struct chain_link *link = service->waiters.first; link != NULL; link = next) {
+    for (struct chain_link *link = service->waiters.first; link != nullptr; link = next) {
         next = link->next;
         struct request *request = OWNER_OF(link, struct request, wait.link);
-        if (request->wait.token != NULL && !request->wait.token->is_current) {
+        if (request->wait.token != nullptr && !request->wait.token->is_current) {
             waiter_check_token(request);
         }
     }

@@ -34,7 +34,7 @@ static void log_skipped(const struct service *service, const struct request *req
     struct buffer sentence;
     buffer_init(&sentence);
     api_render_skipped(request->parsed.schedule_id, outcome, &sentence);
-    log_write(service->options.log, LOG_LEVEL_DEBUG, buffer_slice(&sentence), NULL, 0);
+    log_write(service->options.log, LOG_LEVEL_DEBUG, buffer_slice(&sentence), nullptr, 0);
     buffer_close(&sentence);
 }
 
@@ -237,17 +237,17 @@ static void tell_readers(const struct request *request, const struct outcome *ou
 void request_count_unproposed(const struct request *request, enum operation_status status)
 {
     const struct api_request *parsed = &request->parsed;
-    metrics_count_operation(request->service->metrics, &parsed->command, status, NULL);
+    metrics_count_operation(request->service->metrics, &parsed->command, status, nullptr);
     for (size_t i = 0; i < parsed->n_acquisitions; i++) {
         if (!slice_is_present(parsed->acquisitions[i].problem)) {
-            metrics_count_operation(request->service->metrics, &parsed->acquisitions[i].request.command, status, NULL);
+            metrics_count_operation(request->service->metrics, &parsed->acquisitions[i].request.command, status, nullptr);
         }
     }
 }
 
 static void request_refuse_wait(struct request *request)
 {
-    metrics_count_operation(request->service->metrics, &request->parsed.command, OPERATION_OVERLOADED, NULL);
+    metrics_count_operation(request->service->metrics, &request->parsed.command, OPERATION_OVERLOADED, nullptr);
     waiter_send_denial(request);
     request_release(request);
 }
@@ -273,7 +273,7 @@ static void revoked_waiter_done(struct request *request, enum operation_status s
 
 static void request_fail(struct request *request, enum operation_status status)
 {
-    if (request->batch != NULL) {
+    if (request->batch != nullptr) {
         acquire_batch_note_failure(request, status);
     }
     /* A 503 promises that nothing was changed, which is untrue once an earlier portion has been applied. */
@@ -308,7 +308,7 @@ static void request_answer_outcome(struct request *request, const struct outcome
 {
     struct api_answer answer;
     request_init_answer(request, &answer);
-    if (outcome->timetable != NULL) {
+    if (outcome->timetable != nullptr) {
         answer.now_ms = replica_now_estimate_ms(request->service->replica);
         answer.has_fleetlock = request->service->options.has_fleetlock;
     }
@@ -406,7 +406,7 @@ static void request_expand_occurrence(struct request *request)
 static void waiting_client_gone(void *arg)
 {
     struct request *request = arg;
-    if (request->service->replica != NULL) {
+    if (request->service->replica != nullptr) {
         replica_cancel(request->service->replica, &request->operation);
     }
 }
@@ -420,7 +420,7 @@ static struct slice *request_borrowed_text(struct request *request)
     case API_TIMETABLE_DELETE:
         return &request->parsed.command.delete_timetable.holder;
     default:
-        return request->key_is_made ? NULL : api_request_key(&request->parsed);
+        return request->key_is_made ? nullptr : api_request_key(&request->parsed);
     }
 }
 
@@ -429,7 +429,7 @@ static struct slice *request_borrowed_text(struct request *request)
 static bool request_keep_text(struct request *request)
 {
     struct slice *text = request_borrowed_text(request);
-    if (text == NULL || !slice_is_present(*text)) {
+    if (text == nullptr || !slice_is_present(*text)) {
         return true;
     }
     struct slice copy = arena_copy(&request->arena, *text);
@@ -445,7 +445,7 @@ static void request_refuse_stale(struct request *request)
     const struct service *service = request->service;
     log_info(service->options.log, "stale request dropped", LOG_SLICE("method", exchange_method(request->exchange)),
              LOG_SLICE("path", exchange_path(request->exchange)));
-    metrics_count_operation(service->metrics, &request->parsed.command, OPERATION_CANCELLED, NULL);
+    metrics_count_operation(service->metrics, &request->parsed.command, OPERATION_CANCELLED, nullptr);
     request_refuse(request, API_NOT_READY,
                    "This node was paused or overloaded after the request arrived, so nothing was changed. Send the "
                    "request again, and keep the connection open until the response arrives.");
@@ -463,7 +463,7 @@ static bool operation_is_abandoned(const struct operation *operation)
 static bool request_is_repeated_for_client(const struct request *request)
 {
     return request->parsed.route == API_ACQUIRE && request->key_is_made && request->parsed.wait_ms == 0 &&
-           request->batch == NULL;
+           request->batch == nullptr;
 }
 
 /* Whether this acquire should wait for a leader for the whole commit timeout. A form without a key usually comes from a
@@ -487,7 +487,7 @@ static void request_submit(struct request *request, uint64_t wait_ms)
     /* Tell the HTTP server how long the response may take. A batch does that once for all of its items. For the
      * acknowledgement of a job's problem it is too late: that command is submitted after a read, when service_request
      * has already returned. */
-    bool is_kept = request->batch == NULL && request->parsed.route != API_ACK_PUT && request_keep_text(request);
+    bool is_kept = request->batch == nullptr && request->parsed.route != API_ACK_PUT && request_keep_text(request);
     if (is_kept && wait_ms > 0) {
         exchange_expect_wait(request->exchange);
     } else if (is_kept) {
@@ -520,11 +520,11 @@ bool request_is_stale(const struct request *request)
 
 void request_propose(struct request *request)
 {
-    if (request->batch != NULL ? acquire_batch_is_stale(request) : request_is_stale(request)) {
+    if (request->batch != nullptr ? acquire_batch_is_stale(request) : request_is_stale(request)) {
         request_refuse_stale(request);
         return;
     }
-    if (request->parsed.route == API_HEARTBEAT && request->token != NULL && request->token->max_agents == 0) {
+    if (request->parsed.route == API_HEARTBEAT && request->token != nullptr && request->token->max_agents == 0) {
         /* A quota of 0 is enforced here, because in a command 0 means no quota. */
         request_answer_outcome(request, &(struct outcome){.code = OUTCOME_CAPACITY, .field = "max_agents"});
         return;

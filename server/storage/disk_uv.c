@@ -109,7 +109,7 @@ static enum error uv_disk_open(void *impl, const char *path, enum disk_mode mode
         filesystem_disable_cow(fd);
     }
     struct disk_file *opened = malloc(sizeof *opened);
-    CHECK(opened != NULL);
+    CHECK(opened != nullptr);
     *opened = (struct disk_file){.uv = uv, .fd = fd};
     *file = opened;
     return ERROR_NONE;
@@ -117,7 +117,7 @@ static enum error uv_disk_open(void *impl, const char *path, enum disk_mode mode
 
 static void uv_disk_close(struct disk_file *file)
 {
-    if (file != NULL) {
+    if (file != nullptr) {
         (void)close(file->fd); /* data that must be durable has already been synced */
         free(file);
     }
@@ -220,8 +220,8 @@ static enum error uv_disk_list(void *impl, const char *path, void (*each)(void *
 {
     const struct disk_uv *uv = impl;
     int fd = openat(uv->directory, path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    DIR *directory = fd < 0 ? NULL : fdopendir(fd);
-    if (directory == NULL) {
+    DIR *directory = fd < 0 ? nullptr : fdopendir(fd);
+    if (directory == nullptr) {
         enum error error = failed(os_error);
         if (fd >= 0) {
             (void)close(fd);
@@ -230,7 +230,7 @@ static enum error uv_disk_list(void *impl, const char *path, void (*each)(void *
     }
     const struct dirent *entry;
     errno = 0;
-    while ((entry = readdir(directory)) != NULL) {
+    while ((entry = readdir(directory)) != nullptr) {
         if (strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0) {
             each(arg, entry->d_name);
         }
@@ -355,7 +355,7 @@ static void uv_disk_submit(void *impl, struct disk_write *write)
 {
     struct disk_uv *uv = impl;
     struct submission *submission = calloc(1, sizeof *submission);
-    CHECK(submission != NULL && uv->in_flight < AIO_EVENTS);
+    CHECK(submission != nullptr && uv->in_flight < AIO_EVENTS);
     submission->uv = uv;
     submission->write = write;
     submission->work.data = submission;
@@ -419,7 +419,7 @@ static bool probe_aio(struct disk_uv *uv)
         return false;
     }
     uint8_t *block = aligned_alloc(LIMIT_BLOCK_BYTES, LIMIT_BLOCK_BYTES);
-    CHECK(block != NULL);
+    CHECK(block != nullptr);
     memset(block, 0, LIMIT_BLOCK_BYTES);
     int fd = probe_open(uv->directory);
     int os_error = fd >= 0 || errno == EINVAL || errno == EOPNOTSUPP ? 0 : errno; /* without O_DIRECT: no error */
@@ -429,7 +429,7 @@ static bool probe_aio(struct disk_uv *uv)
     }
     if (!taken) {
         (void)io_destroy(uv->context);
-        uv->context = NULL;
+        uv->context = nullptr;
     }
     free(block);
     errno = os_error;
@@ -442,7 +442,7 @@ static bool probe_aio(struct disk_uv *uv)
 static int parent_sync(const char *directory)
 {
     char *copy = strdup(directory);
-    CHECK(copy != NULL);
+    CHECK(copy != nullptr);
     int fd = open(dirname(copy), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     int status = fd < 0 ? -1 : fsync(fd);
     if (fd >= 0) {
@@ -466,7 +466,7 @@ static int directory_open(const char *directory, enum disk_uv_io io)
 
 static void disk_uv_free(struct disk_uv *uv)
 {
-    if (uv->context != NULL) {
+    if (uv->context != nullptr) {
         (void)io_destroy(uv->context);
     }
     if (uv->events >= 0) {
@@ -515,7 +515,7 @@ enum error disk_uv_open(struct disk *disk, uv_loop_t *loop, const char *director
                         struct error_text *text)
 {
     struct disk_uv *uv = malloc(sizeof *uv);
-    CHECK(uv != NULL);
+    CHECK(uv != nullptr);
     *uv = (struct disk_uv){.loop = loop, .directory = -1, .lock = -1, .events = -1};
     enum error error = disk_uv_start(uv, directory, io, text);
     if (error != ERROR_NONE) {
@@ -548,7 +548,7 @@ static void poll_closed(uv_handle_t *handle)
     void (*closed)(void *arg) = uv->closed;
     void *arg = uv->closed_arg;
     disk_uv_free(uv);
-    if (closed != NULL) {
+    if (closed != nullptr) {
         closed(arg);
     }
 }

@@ -71,7 +71,7 @@ enum error storage_slot_read(struct storage_slot *slot, const struct disk *disk,
                              struct error_text *text)
 {
     struct storage_failure failure;
-    struct disk_file *file = NULL;
+    struct disk_file *file = nullptr;
     uint8_t blocks[2 * LIMIT_BLOCK_BYTES];
     size_t got = 0;
     enum error error = storage_io_open(disk, slot->path, DISK_READ, &file, &failure);
@@ -161,7 +161,7 @@ enum error storage_slot_write(struct storage_slot *slot, const struct disk *disk
 void storage_slot_close(struct storage_slot *slot, const struct disk *disk)
 {
     disk->close(slot->file);
-    slot->file = NULL;
+    slot->file = nullptr;
 }
 
 /* ---- term and vote ---- */

@@ -49,7 +49,7 @@ enum error storage_prefix_check(const uint8_t *p, enum storage_file kind, const 
     if (bytes_get_u32(p + PREFIX_FORMAT) != STORAGE_FORMAT) {
         return ERROR_VERSION;
     }
-    if (owner != NULL && (memcmp(p + PREFIX_CLUSTER, owner->cluster_id, 16) != 0 ||
+    if (owner != nullptr && (memcmp(p + PREFIX_CLUSTER, owner->cluster_id, 16) != 0 ||
                           memcmp(p + PREFIX_INCARNATION, owner->incarnation, 16) != 0)) {
         return ERROR_FOREIGN;
     }
@@ -183,7 +183,7 @@ enum error storage_io_unlink(const struct disk *disk, const char *path, bool mis
 
 enum error storage_io_sync_path(const struct disk *disk, const char *path, struct storage_failure *failure)
 {
-    struct disk_file *file = NULL;
+    struct disk_file *file = nullptr;
     enum error error = storage_io_open(disk, path, DISK_WRITE, &file, failure);
     if (error == ERROR_NONE) {
         error = storage_io_sync(disk, file, path, failure);
@@ -197,7 +197,7 @@ void storage_names_add(struct storage_names *names, const char *name)
     if (names->n_names == names->capacity) {
         names->capacity = names->capacity == 0 ? 16 : names->capacity * 2;
         names->names = realloc(names->names, names->capacity * sizeof *names->names);
-        CHECK(names->names != NULL);
+        CHECK(names->names != nullptr);
     }
     (void)snprintf(names->names[names->n_names++], STORAGE_PATH_BYTES, "%s", name);
 }

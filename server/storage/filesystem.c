@@ -51,13 +51,13 @@ static bool log_is_cow(int directory)
         return false;
     }
     DIR *log = fdopendir(fd);
-    if (log == NULL) {
+    if (log == nullptr) {
         (void)close(fd);
         return false;
     }
     bool is_cow = false;
     const struct dirent *entry;
-    while (!is_cow && (entry = readdir(log)) != NULL) {
+    while (!is_cow && (entry = readdir(log)) != nullptr) {
         is_cow = entry->d_name[0] != '.' && file_is_cow(dirfd(log), entry->d_name);
     }
     (void)closedir(log);
@@ -71,12 +71,12 @@ static const char *directory_warning(int directory)
     case XFS_SUPER_MAGIC:
     case TMPFS_MAGIC:
     case OVERLAYFS_SUPER_MAGIC: /* the underlying file system is unknown */
-        return NULL;
+        return nullptr;
     case BTRFS_SUPER_MAGIC:
         return file_is_cow(directory, STORAGE_PATH_VOTE) || log_is_cow(directory)
                    ? "the data directory has copy-on-write files, so a full disk stops this node: stop it and copy the "
                      "directory into one that has `chattr +C` (see \"File systems\" in docs/operations/disks.md)"
-                   : NULL;
+                   : nullptr;
     default:
         return "the data directory is on an unsupported file system, where a full disk may stop this node: use ext4, "
                "XFS or btrfs";
@@ -87,7 +87,7 @@ const char *filesystem_warning(const char *directory)
 {
     int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (fd < 0) {
-        return NULL;
+        return nullptr;
     }
     const char *warning = directory_warning(fd);
     (void)close(fd);

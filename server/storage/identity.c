@@ -60,7 +60,7 @@ static enum error identity_decode(struct storage *storage, struct buffer *bytes,
     if (bytes->len < IDENTITY_BODY) {
         return error_set(text, ERROR_CORRUPT, "%s: offset %zu: the file ends there; " STORAGE_ADVICE, path, bytes->len);
     }
-    enum error error = storage_prefix_check(p, STORAGE_FILE_IDENTITY, NULL);
+    enum error error = storage_prefix_check(p, STORAGE_FILE_IDENTITY, nullptr);
     if (error != ERROR_NONE) {
         return storage_prefix_refuse(error, p, path, text);
     }
@@ -102,7 +102,7 @@ enum error storage_identity_read(struct storage *storage, struct error_text *tex
     const struct disk *disk = storage->disk;
     const char *path = STORAGE_PATH_IDENTITY;
     struct storage_failure failure;
-    struct disk_file *file = NULL;
+    struct disk_file *file = nullptr;
     uint64_t size = 0;
     size_t got = 0;
     enum error error = storage_io_open(disk, path, DISK_READ, &file, &failure);
@@ -130,7 +130,7 @@ enum error storage_identity_read(struct storage *storage, struct error_text *tex
 static enum error identity_put(const struct disk *disk, const struct buffer *bytes, struct storage_failure *failure)
 {
     const char *tmp = STORAGE_PATH_IDENTITY_TMP;
-    struct disk_file *file = NULL;
+    struct disk_file *file = nullptr;
     enum error error = storage_io_unlink(disk, tmp, true, failure);
     if (error == ERROR_NONE) {
         error = storage_io_open(disk, tmp, DISK_CREATE, &file, failure);
@@ -167,7 +167,7 @@ static enum error identity_store(struct storage *storage, const struct storage_i
 
 const struct storage_identity *storage_identity(const struct storage *storage)
 {
-    return storage->known ? &storage->identity : NULL;
+    return storage->known ? &storage->identity : nullptr;
 }
 
 enum error storage_identity_begin(struct storage *storage, const struct storage_identity *identity,
@@ -232,8 +232,8 @@ static enum error bootstrap_log(struct storage *storage, const struct storage_en
 {
     const struct disk *disk = storage->disk;
     char path[STORAGE_PATH_BYTES];
-    struct disk_file *file = NULL;
-    size_t payload = first == NULL ? 0 : STORAGE_ENTRY_HEADER_BYTES + first->data.len;
+    struct disk_file *file = nullptr;
+    size_t payload = first == nullptr ? 0 : STORAGE_ENTRY_HEADER_BYTES + first->data.len;
     CHECK(storage_record_bytes(payload) <= storage->options.segment_bytes - LIMIT_BLOCK_BYTES);
     enum error error = storage_segment_make_first(disk, &storage->owner, storage->options.segment_bytes, failure);
     storage_path_segment(path, 1);
@@ -244,16 +244,16 @@ static enum error bootstrap_log(struct storage *storage, const struct storage_en
         return error;
     }
     uint8_t *base = calloc(1, storage_record_bytes(payload));
-    CHECK(base != NULL);
-    struct storage_record record = {.kind = first == NULL ? STORAGE_RECORD_MARKER : STORAGE_RECORD_ENTRIES,
+    CHECK(base != nullptr);
+    struct storage_record record = {.kind = first == nullptr ? STORAGE_RECORD_MARKER : STORAGE_RECORD_ENTRIES,
                                     .segment = 1,
                                     .sequence = 1,
                                     .chain = storage_chain_begin(&storage->owner, 1, 1),
                                     .first_index = 1,
-                                    .count = first != NULL,
+                                    .count = first != nullptr,
                                     .length = (uint32_t)payload,
                                     .run = storage->run};
-    if (first != NULL) {
+    if (first != nullptr) {
         (void)storage_record_put_entry(base + STORAGE_RECORD_HEADER_BYTES, first);
     }
     storage_record_seal(&record, base, &storage->owner);

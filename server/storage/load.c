@@ -111,7 +111,7 @@ static enum error spare_check(struct load *l, uint64_t number, bool *fits)
 {
     const struct disk *disk = l->storage->disk;
     struct storage_failure failure;
-    struct disk_file *file = NULL;
+    struct disk_file *file = nullptr;
     char path[STORAGE_PATH_BYTES];
     uint8_t prefix[STORAGE_PREFIX_BYTES] = {0};
     uint64_t size = 0;
@@ -143,7 +143,7 @@ static enum error load_outside(struct load *l)
     uint64_t *numbers = calloc(l->log.n_names + 1, sizeof *numbers);
     size_t n = 0;
     enum error error = ERROR_NONE;
-    CHECK(numbers != NULL);
+    CHECK(numbers != nullptr);
     for (size_t i = 0; i < l->log.n_names; i++) {
         n += storage_name_number(l->log.names[i], ".segment", &numbers[n]);
     }
@@ -232,7 +232,7 @@ static enum error change_mark(struct load *l, struct storage_failure *failure)
     struct storage *storage = l->storage;
     uint8_t block[LIMIT_BLOCK_BYTES];
     char path[STORAGE_PATH_BYTES];
-    struct disk_file *file = NULL;
+    struct disk_file *file = nullptr;
     if (!storage->torn) {
         return ERROR_NONE;
     }
@@ -275,7 +275,7 @@ static enum error change_slots(struct load *l, struct storage_failure *failure)
         }
         error = storage_slot_repair(slots[i], storage->disk, &storage->owner, failure);
     }
-    if (error == ERROR_NONE && storage->snapshots != NULL &&
+    if (error == ERROR_NONE && storage->snapshots != nullptr &&
         storage->snapshots->info.index > storage->newest.values[0]) {
         const uint64_t values[2] = {storage->snapshots->info.index, 0};
         error = storage_slot_write(&storage->newest, storage->disk, &storage->owner, values, failure);

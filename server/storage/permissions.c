@@ -60,10 +60,10 @@ static bool part_is_denied(const char *path, enum permissions_need need, struct 
     char child[PATH_MAX];
     bool is_denied = file_is_denied(path, need, denial);
     DIR *directory = opendir(path);
-    if (directory == NULL) {
+    if (directory == nullptr) {
         return is_denied;
     }
-    for (const struct dirent *entry = readdir(directory); entry != NULL && !is_denied; entry = readdir(directory)) {
+    for (const struct dirent *entry = readdir(directory); entry != nullptr && !is_denied; entry = readdir(directory)) {
         bool is_foreign = entry->d_name[0] == '.' || strcmp(entry->d_name, "lost+found") == 0;
         is_denied = !is_foreign && path_join(child, path, entry->d_name) && file_is_denied(child, need, denial);
     }
@@ -77,7 +77,7 @@ static bool data_is_denied(const char *path, enum permissions_need need, struct 
                                         STORAGE_PATH_SNAPSHOT, STORAGE_PATH_LOCK, STORAGE_NEW};
     char part[PATH_MAX];
     bool is_denied = file_is_denied(path, need, denial);
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0] && !is_denied; i++) {
+    for (size_t i = 0; i < _Countof(parts) && !is_denied; i++) {
         is_denied = path_join(part, path, parts[i]) && part_is_denied(part, need, denial);
     }
     return is_denied;
@@ -109,11 +109,11 @@ static void user_print(uid_t uid, char text[USER_BYTES])
 {
     (void)snprintf(text, USER_BYTES, "%u", (unsigned)uid);
     FILE *file = fopen("/etc/passwd", "re");
-    if (file == NULL) {
+    if (file == nullptr) {
         return;
     }
     struct passwd entry;
-    struct passwd *found = NULL;
+    struct passwd *found = nullptr;
     char strings[PASSWD_BYTES];
     while (fgetpwent_r(file, &entry, strings, sizeof strings, &found) == 0) {
         if (entry.pw_uid == uid) {
@@ -128,7 +128,7 @@ static void user_print(uid_t uid, char text[USER_BYTES])
 static void argument_append(struct buffer *text, const char *path)
 {
     char resolved[PATH_MAX];
-    shell_append_word(text, slice_of(realpath(path, resolved) != NULL ? resolved : path));
+    shell_append_word(text, slice_of(realpath(path, resolved) != nullptr ? resolved : path));
 }
 
 /* Whether the repair must include the files in `path`. It must not if `path` is refused itself and has no identity

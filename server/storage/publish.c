@@ -53,7 +53,7 @@ static void publish_run(struct work *work)
 static void snapshots_push(struct storage *storage, struct storage_snapshot_writer *writer)
 {
     struct storage_snapshot_file *snapshot = calloc(1, sizeof *snapshot);
-    CHECK(snapshot != NULL);
+    CHECK(snapshot != nullptr);
     snapshot->info = writer->info;
     snapshot->configuration = writer->configuration;
     buffer_init(&writer->configuration);
@@ -105,7 +105,7 @@ static void publish_done(struct work *work)
         if (!storage->dead && !storage->closing) {
             storage_sweep_start(storage);
             storage_segment_prepare(storage);
-            if (storage->queue.first != NULL) {
+            if (storage->queue.first != nullptr) {
                 loop_post(storage->loop, &storage->flush);
             }
         }
@@ -156,7 +156,7 @@ static void install_in_place(struct storage *storage)
 void storage_publish_install_try(struct storage *storage)
 {
     struct storage_publishing *publishing = &storage->publishing;
-    if (!publishing->install || publishing->running || storage->queue.first != NULL || storage_log_in_flight(storage)) {
+    if (!publishing->install || publishing->running || storage->queue.first != nullptr || storage_log_in_flight(storage)) {
         return;
     }
     if (storage->current + 1 == storage->n_segments) {
@@ -180,9 +180,9 @@ void storage_snapshot_publish(struct storage *storage, struct storage_publish *p
                               unsigned trailing)
 {
     struct storage_publishing *publishing = &storage->publishing;
-    CHECK(publishing->request == NULL && writer->file_bytes != 0);
+    CHECK(publishing->request == nullptr && writer->file_bytes != 0);
     CHECK(info->index == writer->info.index && info->index > 0);
-    CHECK(storage->snapshots == NULL || info->index > storage->snapshots->info.index);
+    CHECK(storage->snapshots == nullptr || info->index > storage->snapshots->info.index);
     if (storage->dead) {
         storage->disk->close(writer->file);
         storage_snapshot_writer_free(writer);
@@ -205,7 +205,7 @@ void storage_publish_cancel(struct storage *storage)
 {
     struct storage_publishing *publishing = &storage->publishing;
     struct storage_publish *request = publishing->request;
-    if (request == NULL || publishing->running) {
+    if (request == nullptr || publishing->running) {
         return;
     }
     storage_snapshot_discard(publishing->writer);
@@ -258,8 +258,8 @@ void storage_sweep_add(struct storage *storage, const char *path)
 /* Queues the older snapshots for deletion, except those that a reader has open. */
 static void sweep_snapshots(struct storage *storage)
 {
-    struct storage_snapshot_file **link = storage->snapshots == NULL ? NULL : &storage->snapshots->next;
-    while (link != NULL && *link != NULL) {
+    struct storage_snapshot_file **link = storage->snapshots == nullptr ? nullptr : &storage->snapshots->next;
+    while (link != nullptr && *link != nullptr) {
         struct storage_snapshot_file *snapshot = *link;
         if (snapshot->readers > 0) {
             link = &snapshot->next;

@@ -56,7 +56,7 @@ static enum error put_away(struct replace *r, const char *name)
     if (!storage_names_contain(&r->names, name) || !storage_names_contain(&r->new_names, name)) {
         return ERROR_NONE; /* there is no old file, or the new one is already in place */
     }
-    if (r->keep == NULL) { /* an old file must be moved, but its `keep` directory has been removed */
+    if (r->keep == nullptr) { /* an old file must be moved, but its `keep` directory has been removed */
         return storage_failure_set(&r->failure, ERROR_EXISTS, name, 0, "putting it away", EEXIST);
     }
     enum error error = rename_between(r, ".", r->keep, name);
@@ -88,7 +88,7 @@ static enum error replace_all(struct replace *r)
         error = put_here(r, STORAGE_PATH_IDENTITY);
     }
     const char *touched[] = {".", r->from, r->keep};
-    for (size_t i = 0; i < 3 && error == ERROR_NONE && touched[i] != NULL; i++) {
+    for (size_t i = 0; i < 3 && error == ERROR_NONE && touched[i] != nullptr; i++) {
         error = storage_io_sync_directory(r->disk, touched[i], &r->failure);
     }
     return error;

@@ -29,7 +29,7 @@ static enum error segment_read(const struct replay *r, uint64_t number, uint8_t 
     const struct disk *disk = r->storage->disk;
     uint64_t bytes = r->storage->options.segment_bytes;
     struct storage_failure failure;
-    struct disk_file *file = NULL;
+    struct disk_file *file = nullptr;
     char path[STORAGE_PATH_BYTES];
     uint64_t size = 0;
     size_t got = 0;
@@ -64,7 +64,7 @@ static void loaded_push(struct storage *storage, const struct storage_entry *ent
     if (storage->n_loaded == storage->loaded_capacity) {
         storage->loaded_capacity = storage->loaded_capacity == 0 ? 1024 : storage->loaded_capacity * 2;
         storage->loaded = realloc(storage->loaded, storage->loaded_capacity * sizeof *storage->loaded);
-        CHECK(storage->loaded != NULL);
+        CHECK(storage->loaded != nullptr);
     }
     storage->loaded[storage->n_loaded++] = *entry;
 }
@@ -94,7 +94,7 @@ static enum error replay_entries(struct replay *r, struct storage_record *record
         return replay_refuse(r, "a record that is out of sequence");
     }
     uint8_t *payload = arena_alloc(&storage->loaded_arena, record->length);
-    CHECK(payload != NULL);
+    CHECK(payload != nullptr);
     memcpy(payload, record->payload, record->length);
     record->payload = payload;
     size_t offset = 0;
@@ -281,7 +281,7 @@ static enum error replay_fit(struct replay *r)
 {
     struct storage *storage = r->storage;
     const struct storage_snapshot_info none = {0};
-    const struct storage_snapshot_info *snapshot = storage->snapshots == NULL ? &none : &storage->snapshots->info;
+    const struct storage_snapshot_info *snapshot = storage->snapshots == nullptr ? &none : &storage->snapshots->info;
     uint64_t next = storage->loaded_first + storage->n_loaded;
     /* Even an empty log starts with a marker. So if there is neither a snapshot nor any record, the log was lost. */
     bool is_lost = snapshot->index == 0 && storage->sequence == storage->begin.sequence;
@@ -312,7 +312,7 @@ static struct replay replay_init(struct storage *storage, struct error_text *tex
     struct replay r = {.storage = storage, .text = text, .number = storage->begin.segment, .offset = LIMIT_BLOCK_BYTES};
     r.here = malloc(storage->options.segment_bytes);
     r.there = malloc(storage->options.segment_bytes);
-    CHECK(r.here != NULL && r.there != NULL);
+    CHECK(r.here != nullptr && r.there != nullptr);
     return r;
 }
 

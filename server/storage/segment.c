@@ -65,7 +65,7 @@ static enum error segment_fill(const struct disk *disk, struct disk_file *file, 
                                struct storage_failure *failure)
 {
     uint8_t *zeros = calloc(1, FILL_BYTES);
-    CHECK(zeros != NULL);
+    CHECK(zeros != nullptr);
     enum error error = ERROR_NONE;
     for (uint64_t at = LIMIT_BLOCK_BYTES; at < bytes && error == ERROR_NONE; at += FILL_BYTES) {
         size_t len = bytes - at < FILL_BYTES ? (size_t)(bytes - at) : FILL_BYTES;
@@ -80,7 +80,7 @@ static enum error segment_write(const struct disk *disk, const struct storage_ow
                                 uint64_t bytes, const char *path, bool fresh, struct storage_failure *failure)
 {
     uint8_t block[LIMIT_BLOCK_BYTES];
-    struct disk_file *file = NULL;
+    struct disk_file *file = nullptr;
     enum error error = storage_io_open(disk, path, fresh ? DISK_CREATE : DISK_WRITE, &file, failure);
     if (error != ERROR_NONE) {
         return error;
@@ -142,7 +142,7 @@ void storage_segment_add(struct storage *storage, const struct storage_segment *
     if (storage->n_segments == storage->segments_capacity) {
         storage->segments_capacity = storage->segments_capacity == 0 ? 16 : storage->segments_capacity * 2;
         storage->segments = realloc(storage->segments, storage->segments_capacity * sizeof *storage->segments);
-        CHECK(storage->segments != NULL);
+        CHECK(storage->segments != nullptr);
     }
     CHECK(storage->n_segments == 0 || storage->segments[storage->n_segments - 1].number + 1 == segment->number);
     storage->segments[storage->n_segments++] = *segment;
@@ -204,7 +204,7 @@ static bool recycling_may_come(const struct storage *storage)
     if (storage->current == 0 || publishing->install) {
         return false;
     }
-    return publishing->running || atomic_load(&storage->writers[0]) != NULL || storage->starved_ns == 0 ||
+    return publishing->running || atomic_load(&storage->writers[0]) != nullptr || storage->starved_ns == 0 ||
            loop_mono_ns(storage->loop) - storage->starved_ns < RECYCLE_WAIT_NS;
 }
 

@@ -137,8 +137,8 @@ enum error storage_snapshot_begin(struct storage *storage, bool received, struct
     const char *path = received ? STORAGE_PATH_RECEIVING : STORAGE_PATH_TAKING;
     size_t place = received ? 1 : 0;
     struct storage_failure failure;
-    struct disk_file *file = NULL;
-    if (atomic_load(&storage->writers[place]) != NULL) {
+    struct disk_file *file = nullptr;
+    if (atomic_load(&storage->writers[place]) != nullptr) {
         return error_set(text, ERROR_BUSY, "%s: is being written or published", path);
     }
     enum error error = storage_io_unlink(storage->disk, path, true, &failure);
@@ -156,7 +156,7 @@ enum error storage_snapshot_begin(struct storage *storage, bool received, struct
         return storage_failure_tell(&failure, text);
     }
     struct storage_snapshot_writer *begun = calloc(1, sizeof *begun);
-    CHECK(begun != NULL);
+    CHECK(begun != nullptr);
     begun->storage = storage;
     begun->path = path;
     begun->place = place;
@@ -244,7 +244,7 @@ enum error storage_snapshot_finish(struct storage_snapshot_writer *writer, struc
 
 void storage_snapshot_writer_free(struct storage_snapshot_writer *writer)
 {
-    atomic_store(&writer->storage->writers[writer->place], NULL);
+    atomic_store(&writer->storage->writers[writer->place], nullptr);
     buffer_close(&writer->offsets);
     buffer_close(&writer->checksums);
     buffer_close(&writer->scratch);
@@ -398,7 +398,7 @@ enum error storage_snapshot_verify(struct storage *storage, uint64_t index, stru
         return storage_failure_tell(&failure, text);
     }
     v.snapshot = calloc(1, sizeof *v.snapshot);
-    CHECK(v.snapshot != NULL);
+    CHECK(v.snapshot != nullptr);
     enum error error = verify_header(&v, index, &storage->owner, begin);
     if (error == ERROR_NONE) {
         error = verify_chunks(&v);
@@ -422,17 +422,17 @@ void storage_snapshot_file_free(struct storage_snapshot_file *snapshot)
 
 void storage_snapshot_newest(const struct storage *storage, struct storage_snapshot_info *info)
 {
-    *info = storage->snapshots != NULL ? storage->snapshots->info : (struct storage_snapshot_info){0};
+    *info = storage->snapshots != nullptr ? storage->snapshots->info : (struct storage_snapshot_info){0};
 }
 
 enum error storage_snapshot_open(struct storage *storage, struct storage_snapshot_reader **reader,
                                  struct error_text *text)
 {
-    if (storage->snapshots == NULL) {
+    if (storage->snapshots == nullptr) {
         return error_set(text, ERROR_NOT_FOUND, "there is no snapshot yet");
     }
     struct storage_snapshot_reader *opened = calloc(1, sizeof *opened);
-    CHECK(opened != NULL);
+    CHECK(opened != nullptr);
     opened->storage = storage;
     opened->snapshot = storage->snapshots;
     opened->snapshot->readers++;
@@ -474,7 +474,7 @@ enum error storage_snapshot_read(struct storage_snapshot_reader *reader, uint64_
     uint64_t next;
     CHECK(number < reader->snapshot->info.chunks);
     storage_path_snapshot(path, reader->snapshot->info.index);
-    if (reader->file == NULL && storage_io_open(disk, path, DISK_READ, &reader->file, &failure) != ERROR_NONE) {
+    if (reader->file == nullptr && storage_io_open(disk, path, DISK_READ, &reader->file, &failure) != ERROR_NONE) {
         return storage_failure_tell(&failure, text);
     }
     enum error error = reader_seek(reader, path, number, text);

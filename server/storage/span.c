@@ -18,7 +18,7 @@ static void spans_reserve(struct storage_spans *spans)
     } else {
         size_t capacity = spans->capacity == 0 ? 64 : spans->capacity * 2;
         struct storage_span *grown = malloc(capacity * sizeof *grown);
-        CHECK(grown != NULL);
+        CHECK(grown != nullptr);
         if (n > 0) {
             memcpy(grown, spans->spans + spans->oldest, n * sizeof *grown);
         }

@@ -27,7 +27,7 @@ void storage_fail(struct storage *storage, const struct storage_failure *failure
 void storage_note(struct storage *storage, const char *format, ...)
 {
     char sentence[512];
-    if (storage->options.note != NULL) {
+    if (storage->options.note != nullptr) {
         va_list arguments;
         va_start(arguments, format);
         (void)vsnprintf(sentence, sizeof sentence, format, arguments);
@@ -40,7 +40,7 @@ void storage_note(struct storage *storage, const char *format, ...)
 
 static void snapshots_free(struct storage *storage)
 {
-    while (storage->snapshots != NULL) {
+    while (storage->snapshots != nullptr) {
         struct storage_snapshot_file *next = storage->snapshots->next;
         storage_snapshot_file_free(storage->snapshots);
         storage->snapshots = next;
@@ -83,7 +83,7 @@ static void files_close(struct storage *storage)
 static enum error fresh_check(const struct storage_names *names, struct error_text *text)
 {
     const char *ours[] = {STORAGE_PATH_VOTE, STORAGE_PATH_LOG, STORAGE_PATH_SNAPSHOT};
-    for (size_t i = 0; i < sizeof ours / sizeof ours[0]; i++) {
+    for (size_t i = 0; i < _Countof(ours); i++) {
         if (storage_names_contain(names, ours[i])) {
             return error_set(text, ERROR_CORRUPT, "%s: is missing, but %s is there; " STORAGE_ADVICE,
                              STORAGE_PATH_IDENTITY, ours[i]);
@@ -221,9 +221,9 @@ static enum error measure_space(struct storage *storage, int *os_error)
 enum error storage_open(const struct storage_options *options, struct storage **storage, struct error_text *text)
 {
     CHECK(options->segment_bytes % LIMIT_BLOCK_BYTES == 0 && options->segment_bytes >= 2ull * LIMIT_BLOCK_BYTES);
-    CHECK(options->fatal != NULL);
+    CHECK(options->fatal != nullptr);
     struct storage *opened = calloc(1, sizeof *opened);
-    CHECK(opened != NULL);
+    CHECK(opened != nullptr);
     opened->options = *options;
     opened->disk = options->disk;
     opened->loop = options->loop;
@@ -247,7 +247,7 @@ enum error storage_open(const struct storage_options *options, struct storage **
     if (error != ERROR_NONE && !(options->only_look && opened->known)) {
         files_close(opened);
         storage_free(opened);
-        *storage = NULL;
+        *storage = nullptr;
         return error;
     }
     if (opened->identity.initialised && !options->only_look) {
@@ -273,7 +273,7 @@ void storage_loaded(const struct storage *storage, struct storage_loaded *loaded
 void storage_loaded_release(struct storage *storage)
 {
     free(storage->loaded);
-    storage->loaded = NULL;
+    storage->loaded = nullptr;
     storage->n_loaded = 0;
     storage->loaded_capacity = 0;
     arena_close(&storage->loaded_arena);
@@ -296,12 +296,12 @@ static void close_finish(struct storage *storage)
     void (*closed)(void *arg) = storage->closed;
     void *arg = storage->closed_arg;
     for (size_t i = 0; i < 2; i++) {
-        CHECK(atomic_load(&storage->writers[i]) == NULL);
+        CHECK(atomic_load(&storage->writers[i]) == nullptr);
     }
-    CHECK(storage->readers == NULL);
+    CHECK(storage->readers == nullptr);
     files_close(storage);
     storage_free(storage);
-    if (closed != NULL) {
+    if (closed != nullptr) {
         closed(arg);
     }
 }
@@ -357,11 +357,11 @@ void storage_crash(struct storage *storage)
 {
     for (size_t i = 0; i < 2; i++) {
         struct storage_snapshot_writer *writer = atomic_load(&storage->writers[i]);
-        if (writer != NULL) {
+        if (writer != nullptr) {
             storage_snapshot_writer_free(writer);
         }
     }
-    while (storage->readers != NULL) {
+    while (storage->readers != nullptr) {
         struct storage_snapshot_reader *reader = storage->readers;
         storage->readers = reader->next;
         buffer_close(&reader->offsets);
@@ -411,7 +411,7 @@ static void space_check_start_if_due(struct storage *storage)
 
 uint64_t storage_reserve_bytes(const struct storage *storage)
 {
-    return storage->options.snapshot_reserve_bytes + (storage->snapshots == NULL ? 0 : storage->snapshots->info.size);
+    return storage->options.snapshot_reserve_bytes + (storage->snapshots == nullptr ? 0 : storage->snapshots->info.size);
 }
 
 /* Whether to warn about free space. `need` is the reserve: the space for a snapshot and a margin, and for the next
@@ -451,7 +451,7 @@ void storage_figures(struct storage *storage, struct storage_figures *figures)
                                         .segment_ready = ready,
                                         .segment_bytes = storage->options.segment_bytes,
                                         .oldest_last_index = alone ? UINT64_MAX : storage->segments[0].last_index,
-                                        .appending = storage->queue.first != NULL || storage->held.first != NULL ||
+                                        .appending = storage->queue.first != nullptr || storage->held.first != nullptr ||
                                                      storage_log_in_flight(storage),
                                         .writes = storage->n_writes,
                                         .write_durations = &storage->write_durations,

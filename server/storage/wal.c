@@ -38,7 +38,7 @@ size_t storage_entry_limit(const struct storage *storage)
 
 static bool entries_queued(const struct storage *storage)
 {
-    return storage->queue.first != NULL;
+    return storage->queue.first != nullptr;
 }
 
 bool storage_log_in_flight(const struct storage *storage)
@@ -57,7 +57,7 @@ static void segment_rest(struct storage *storage, struct storage_segment *segmen
 {
     if (segment->writes == 0) {
         storage->disk->close(segment->file);
-        segment->file = NULL;
+        segment->file = nullptr;
     }
 }
 
@@ -92,7 +92,7 @@ static void slot_reserve(struct storage_log_write *slot, size_t bytes)
     }
     free(slot->base);
     slot->base = aligned_alloc(LIMIT_BLOCK_BYTES, capacity);
-    CHECK(slot->base != NULL);
+    CHECK(slot->base != nullptr);
     slot->capacity = capacity;
 }
 
@@ -174,8 +174,8 @@ static bool log_witness(struct storage *storage, enum storage_record_kind kind)
     }
     struct storage_record record = {.kind = kind, .first_index = storage->written_index};
     slot_reserve(slot, LIMIT_BLOCK_BYTES);
-    slot->first = NULL;
-    slot->last = NULL;
+    slot->first = nullptr;
+    slot->last = nullptr;
     log_submit(storage, slot, &record);
     storage_log_account(storage, &record);
     return true;
@@ -189,7 +189,7 @@ static struct plan log_plan(const struct storage *storage)
     const struct storage_append *append = storage->queue.first;
     size_t i = storage->taken;
     struct plan plan = {.first_index = append->first_index + i};
-    for (; append != NULL && append->first_index + i == plan.first_index + plan.count; append = append->next, i = 0) {
+    for (; append != nullptr && append->first_index + i == plan.first_index + plan.count; append = append->next, i = 0) {
         for (; i < append->n_entries; i++) {
             size_t more = STORAGE_ENTRY_HEADER_BYTES + append->entries[i].data.len;
             if (storage_record_bytes(plan.payload + more) > record_limit(storage)) {
@@ -208,11 +208,11 @@ static struct plan log_plan(const struct storage *storage)
 static void log_fill(struct storage *storage, struct storage_log_write *slot, const struct plan *plan)
 {
     uint8_t *p = slot->base + STORAGE_RECORD_HEADER_BYTES;
-    slot->first = NULL;
-    slot->last = NULL;
+    slot->first = nullptr;
+    slot->last = nullptr;
     for (size_t n = 0; n < plan->count;) {
         struct storage_append *append = storage->queue.first;
-        CHECK(append != NULL);
+        CHECK(append != nullptr);
         while (n < plan->count && storage->taken < append->n_entries) {
             p = storage_record_put_entry(p, &append->entries[storage->taken++]);
             n++;
@@ -222,11 +222,11 @@ static void log_fill(struct storage *storage, struct storage_log_write *slot, co
         }
         storage->taken = 0;
         storage->queue.first = append->next;
-        if (storage->queue.first == NULL) {
-            storage->queue.last = NULL;
+        if (storage->queue.first == nullptr) {
+            storage->queue.last = nullptr;
         }
-        append->next = NULL;
-        if (slot->last == NULL) {
+        append->next = nullptr;
+        if (slot->last == nullptr) {
             slot->first = append;
         } else {
             slot->last->next = append;
@@ -283,7 +283,7 @@ static void log_deliver(struct storage *storage)
         storage->acked++;
         slot->busy = false;
         struct storage_append *append = slot->first;
-        while (append != NULL && !storage->dead) {
+        while (append != nullptr && !storage->dead) {
             struct storage_append *next = append->next;
             append->done(append, storage->closing ? ERROR_CANCELED : ERROR_NONE);
             append = next;
@@ -387,9 +387,9 @@ void storage_append(struct storage *storage, struct storage_append *append, uint
     append->first_index = first_index;
     append->entries = entries;
     append->n_entries = n_entries;
-    append->next = NULL;
+    append->next = nullptr;
     struct storage_queue *queue = storage->publishing.install ? &storage->held : &storage->queue;
-    if (queue->last == NULL) {
+    if (queue->last == nullptr) {
         queue->first = append;
     } else {
         queue->last->next = append;
@@ -413,11 +413,11 @@ void storage_log_cancel(struct storage *storage)
     struct storage_queue *queues[] = {&storage->queue, &storage->held};
     storage->taken = 0;
     for (size_t i = 0; i < 2; i++) {
-        while (queues[i]->first != NULL && !storage->dead) {
+        while (queues[i]->first != nullptr && !storage->dead) {
             struct storage_append *append = queues[i]->first;
             queues[i]->first = append->next;
-            if (append->next == NULL) {
-                queues[i]->last = NULL;
+            if (append->next == nullptr) {
+                queues[i]->last = nullptr;
             }
             append->done(append, ERROR_CANCELED);
         }

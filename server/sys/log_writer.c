@@ -92,9 +92,9 @@ static size_t waiting_piece(const struct buffer *waiting)
 {
     size_t most = waiting->len < PIPE_BUF ? waiting->len : PIPE_BUF;
     const uint8_t *end = memrchr(waiting->base, '\n', most);
-    if (end == NULL) {
+    if (end == nullptr) {
         end = memchr(waiting->base, '\n', waiting->len);
-        CHECK(end != NULL);
+        CHECK(end != nullptr);
     }
     return (size_t)(end - waiting->base) + 1;
 }
@@ -134,7 +134,7 @@ static void log_writer_wait(struct log_writer *log_writer, const uint8_t *rest, 
         return;
     }
     buffer_append(&log_writer->waiting, rest, len);
-    if (is_first && log_writer->waits != NULL) {
+    if (is_first && log_writer->waits != nullptr) {
         log_writer->waits(log_writer->waits_arg);
     }
 }
@@ -213,7 +213,7 @@ void log_writer_watch(struct log_writer *log_writer, void (*waits)(void *arg), v
 {
     log_writer->waits = waits;
     log_writer->waits_arg = arg;
-    if (waits != NULL && log_writer->waiting.len > 0) {
+    if (waits != nullptr && log_writer->waiting.len > 0) {
         waits(arg);
     }
 }

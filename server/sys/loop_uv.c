@@ -64,17 +64,17 @@ static void posts_run(struct loop_uv *uv)
 {
     int round = uv->mark;
     uv->mark = round == 1 ? 2 : 1;
-    while (uv->first != NULL && uv->first->queued == round) {
+    while (uv->first != nullptr && uv->first->queued == round) {
         struct post *post = uv->first;
         uv->first = post->next;
-        if (uv->first == NULL) {
-            uv->last = NULL;
+        if (uv->first == nullptr) {
+            uv->last = nullptr;
         }
-        post->next = NULL;
+        post->next = nullptr;
         post->queued = 0;
         post->run(post);
     }
-    if (uv->first == NULL) {
+    if (uv->first == nullptr) {
         CHECK(uv_idle_stop(&uv->idle) == 0);
     }
 }
@@ -119,7 +119,7 @@ static void prepare_ran(uv_prepare_t *prepare)
 {
     struct loop_uv *uv = prepare->data;
     posts_run(uv);
-    if (uv->turn_ended != NULL) {
+    if (uv->turn_ended != nullptr) {
         turn_measure(uv);
     }
 }
@@ -131,8 +131,8 @@ static void loop_uv_post(void *impl, struct post *post)
         return;
     }
     post->queued = uv->mark;
-    post->next = NULL;
-    if (uv->last == NULL) {
+    post->next = nullptr;
+    if (uv->last == nullptr) {
         uv->first = post;
         CHECK(uv_idle_start(&uv->idle, keep_awake) == 0);
     } else {
@@ -147,12 +147,12 @@ static void loop_uv_post_cancel(void *impl, struct post *post)
     if (post->queued == 0) {
         return;
     }
-    struct post *previous = NULL;
+    struct post *previous = nullptr;
     for (struct post *at = uv->first; at != post; at = at->next) {
-        CHECK(at != NULL);
+        CHECK(at != nullptr);
         previous = at;
     }
-    if (previous == NULL) {
+    if (previous == nullptr) {
         uv->first = post->next;
     } else {
         previous->next = post->next;
@@ -160,7 +160,7 @@ static void loop_uv_post_cancel(void *impl, struct post *post)
     if (uv->last == post) {
         uv->last = previous;
     }
-    post->next = NULL;
+    post->next = nullptr;
     post->queued = 0; /* the idle handle is stopped at the end of the next round */
 }
 
@@ -217,7 +217,7 @@ static struct timer *loop_uv_timer_open(void *impl, void (*fired)(void *arg), vo
 {
     struct loop_uv *uv = impl;
     struct timer *timer = calloc(1, sizeof *timer);
-    CHECK(timer != NULL);
+    CHECK(timer != nullptr);
     timer->fired = fired;
     timer->arg = arg;
     CHECK(uv_timer_init(&uv->loop, &timer->handle) == 0);
@@ -251,7 +251,7 @@ static void timer_closed(uv_handle_t *handle)
 
 static void loop_uv_timer_close(struct timer *timer)
 {
-    if (timer != NULL) {
+    if (timer != nullptr) {
         uv_close((uv_handle_t *)&timer->handle, timer_closed);
     }
 }
@@ -269,7 +269,7 @@ static void work_done(uv_work_t *request, int status)
     CHECK(status == 0); /* work is never cancelled */
     struct work *work = request->data;
     free(request);
-    work->impl = NULL;
+    work->impl = nullptr;
     work->done(work);
 }
 
@@ -277,7 +277,7 @@ static void loop_uv_work(void *impl, struct work *work)
 {
     struct loop_uv *uv = impl;
     uv_work_t *request = calloc(1, sizeof *request);
-    CHECK(request != NULL);
+    CHECK(request != nullptr);
     request->data = work;
     work->impl = request;
     CHECK(uv_queue_work(&uv->loop, request, work_run, work_done) == 0);
@@ -300,15 +300,15 @@ static void pool_start(uv_loop_t *loop)
     uv_work_t nothing;
     CHECK(sigemptyset(&ours) == 0 && sigaddset(&ours, SIGTERM) == 0 && sigaddset(&ours, SIGINT) == 0);
     CHECK(pthread_sigmask(SIG_BLOCK, &ours, &before) == 0);
-    CHECK(uv_queue_work(loop, &nothing, nothing_run, NULL) == 0);
-    CHECK(pthread_sigmask(SIG_SETMASK, &before, NULL) == 0);
+    CHECK(uv_queue_work(loop, &nothing, nothing_run, nullptr) == 0);
+    CHECK(pthread_sigmask(SIG_SETMASK, &before, nullptr) == 0);
     CHECK(uv_run(loop, UV_RUN_DEFAULT) == 0); /* returns when the empty work request is done */
 }
 
 struct loop_uv *loop_uv_open(struct loop *loop)
 {
     struct loop_uv *uv = calloc(1, sizeof *uv);
-    CHECK(uv != NULL);
+    CHECK(uv != nullptr);
     uv->mark = 1;
     CHECK(uv_loop_init(&uv->loop) == 0);
     pool_start(&uv->loop);
@@ -352,7 +352,7 @@ static void signal_arrived(uv_signal_t *handle, int number)
 
 void loop_uv_watch_signals(struct loop_uv *uv, void (*received)(void *arg, int signal), void *arg)
 {
-    CHECK(uv->signal_received == NULL);
+    CHECK(uv->signal_received == nullptr);
     uv->signal_received = received;
     uv->signal_arg = arg;
     CHECK(uv_signal_start(&uv->signals[0], signal_arrived, SIGTERM) == 0);
@@ -368,7 +368,7 @@ static void reload_arrived(uv_signal_t *handle, int number)
 
 void loop_uv_watch_reload(struct loop_uv *uv, void (*asked)(void *arg), void *arg)
 {
-    CHECK(uv->reload_asked == NULL);
+    CHECK(uv->reload_asked == nullptr);
     uv->reload_asked = asked;
     uv->reload_arg = arg;
     CHECK(uv_signal_start(&uv->signals[2], reload_arrived, SIGHUP) == 0);
@@ -393,12 +393,12 @@ void loop_uv_stop(struct loop_uv *uv)
 
 void loop_uv_close(struct loop_uv *uv)
 {
-    CHECK(uv->first == NULL);
-    uv_close((uv_handle_t *)&uv->check, NULL);
-    uv_close((uv_handle_t *)&uv->prepare, NULL);
-    uv_close((uv_handle_t *)&uv->idle, NULL);
+    CHECK(uv->first == nullptr);
+    uv_close((uv_handle_t *)&uv->check, nullptr);
+    uv_close((uv_handle_t *)&uv->prepare, nullptr);
+    uv_close((uv_handle_t *)&uv->idle, nullptr);
     for (int i = 0; i < SIGNALS; i++) {
-        uv_close((uv_handle_t *)&uv->signals[i], NULL);
+        uv_close((uv_handle_t *)&uv->signals[i], nullptr);
     }
     (void)uv_run(&uv->loop, UV_RUN_DEFAULT); /* completes the closes, and frees timers that were closed earlier */
     CHECK(uv_loop_close(&uv->loop) == 0);

@@ -30,7 +30,7 @@ static uint64_t clock_ns(clockid_t clock)
 static bool proc_read(const char *path, char *text, size_t size)
 {
     FILE *file = fopen(path, "re");
-    if (file == NULL) {
+    if (file == nullptr) {
         return false;
     }
     size_t len = fread(text, 1, size - 1, file);
@@ -43,11 +43,11 @@ static bool proc_read(const char *path, char *text, size_t size)
  * from 0. */
 static uint64_t field_number(const char *text, unsigned at)
 {
-    for (unsigned i = 0; i < at && text != NULL; i++) {
+    for (unsigned i = 0; i < at && text != nullptr; i++) {
         text = strchr(text, ' ');
-        text = text == NULL ? NULL : text + 1;
+        text = text == nullptr ? nullptr : text + 1;
     }
-    return text == NULL ? 0 : strtoull(text, NULL, 10);
+    return text == nullptr ? 0 : strtoull(text, nullptr, 10);
 }
 
 /* Returns when this process started, in Unix milliseconds, or 0 if unknown. Field 22 of /proc/self/stat has that time
@@ -57,8 +57,8 @@ static int64_t started_wall_ms(void)
 {
     enum { FIELD_BEHIND_NAME = 20 };
     char text[1024];
-    const char *rest = proc_read("/proc/self/stat", text, sizeof text) ? strrchr(text, ')') : NULL;
-    uint64_t ticks = rest == NULL ? 0 : field_number(rest, FIELD_BEHIND_NAME);
+    const char *rest = proc_read("/proc/self/stat", text, sizeof text) ? strrchr(text, ')') : nullptr;
+    uint64_t ticks = rest == nullptr ? 0 : field_number(rest, FIELD_BEHIND_NAME);
     long per_second = sysconf(_SC_CLK_TCK);
     if (ticks == 0 || per_second <= 0) {
         return 0;
@@ -70,11 +70,11 @@ static int64_t started_wall_ms(void)
 uint64_t process_list_files(void)
 {
     DIR *directory = opendir(files_path);
-    if (directory == NULL) {
+    if (directory == nullptr) {
         return 0;
     }
     uint64_t n = 0;
-    for (const struct dirent *entry = readdir(directory); entry != NULL; entry = readdir(directory)) {
+    for (const struct dirent *entry = readdir(directory); entry != nullptr; entry = readdir(directory)) {
         n += entry->d_name[0] != '.';
     }
     (void)closedir(directory);

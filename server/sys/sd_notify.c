@@ -15,8 +15,8 @@ void notify_manager(const char *format, ...)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     const char *path = getenv("NOTIFY_SOCKET");
-    size_t len = path == NULL ? 0 : strlen(path);
-    if (len < 2 || len >= sizeof address.sun_path || strchr("/@", path[0]) == NULL) {
+    size_t len = path == nullptr ? 0 : strlen(path);
+    if (len < 2 || len >= sizeof address.sun_path || strchr("/@", path[0]) == nullptr) {
         return;
     }
     memcpy(address.sun_path, path, len);

@@ -15,17 +15,17 @@
 static int take_flag(int argc, char *argv[], const struct tool_flag *flag)
 {
     size_t len = strlen(flag->name);
-    bool has_value = flag->value != NULL && strncmp(argv[0], flag->name, len) == 0 && argv[0][len] == '=';
+    bool has_value = flag->value != nullptr && strncmp(argv[0], flag->name, len) == 0 && argv[0][len] == '=';
     if (!has_value && strcmp(argv[0], flag->name) != 0) {
         return 0;
     }
-    if (flag->is_given != NULL) {
+    if (flag->is_given != nullptr) {
         *flag->is_given = true;
     }
-    if (flag->value == NULL) {
+    if (flag->value == nullptr) {
         return 1;
     }
-    *flag->value = has_value ? argv[0] + len + 1 : argc > 1 ? argv[1] : NULL;
+    *flag->value = has_value ? argv[0] + len + 1 : argc > 1 ? argv[1] : nullptr;
     return has_value || argc == 1 ? 1 : 2;
 }
 
@@ -36,7 +36,7 @@ enum error tool_take_flags(int *argc, char *argv[], const struct tool_flag *flag
         int taken = 0;
         for (size_t j = 0; j < n && taken == 0; j++) {
             taken = take_flag(*argc - i, argv + i, &flags[j]);
-            if (taken > 0 && flags[j].value != NULL && (*flags[j].value == NULL || **flags[j].value == 0)) {
+            if (taken > 0 && flags[j].value != nullptr && (*flags[j].value == nullptr || **flags[j].value == 0)) {
                 return error_set(text, ERROR_INVALID, "%s needs a value", flags[j].name);
             }
         }
@@ -46,16 +46,16 @@ enum error tool_take_flags(int *argc, char *argv[], const struct tool_flag *flag
         i += taken == 0 ? 1 : taken;
     }
     *argc = kept;
-    argv[kept] = NULL;
+    argv[kept] = nullptr;
     return ERROR_NONE;
 }
 
 enum error tool_parse_number(const char *flag, const char *value, uint64_t *number, struct error_text *text)
 {
-    char *end = NULL;
+    char *end = nullptr;
     errno = 0;
     unsigned long long parsed = value[0] >= '0' && value[0] <= '9' ? strtoull(value, &end, 10) : 0;
-    if (end == NULL || *end != 0 || errno != 0 || parsed > LIMIT_NUMBER_MAX) {
+    if (end == nullptr || *end != 0 || errno != 0 || parsed > LIMIT_NUMBER_MAX) {
         return error_set(text, ERROR_INVALID, "%s: \"%.100s\" is not a number from 0 to %llu", flag, value,
                          LIMIT_NUMBER_MAX);
     }
@@ -124,7 +124,7 @@ enum error tool_read_backup(const char *path, struct lock_table *table, struct b
 {
     FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
     *info = (struct backup_info){.bytes = 0};
-    if (file == NULL) {
+    if (file == nullptr) {
         return error_set(text, ERROR_NOT_FOUND, "can't be opened: %s", strerror(errno));
     }
     const struct backup_source source = {.read = file_read, .arg = file};

@@ -18,7 +18,7 @@ static void url_print(const struct options *options, const struct endpoints *end
     struct address_text address;
     const char *host = host_is_any(endpoints->http.host) ? "127.0.0.1" : endpoints->http.host;
     spec_address_print(host, endpoints->http.port, &address);
-    (void)snprintf(url, size, "%s://%s/health", options->tls_cert == NULL ? "http" : "https", address.text);
+    (void)snprintf(url, size, "%s://%s/health", options->tls_cert == nullptr ? "http" : "https", address.text);
 }
 
 /* Requests `url`, and prints the response body, which explains the node's status. Returns the exit code.
@@ -31,13 +31,13 @@ static int ask(const char *url)
     CHECK(curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
     CURL *curl = curl_easy_init();
     long status = 0;
-    CHECK(curl != NULL && curl_easy_setopt(curl, CURLOPT_URL, url) == CURLE_OK &&
+    CHECK(curl != nullptr && curl_easy_setopt(curl, CURLOPT_URL, url) == CURLE_OK &&
           curl_easy_setopt(curl, CURLOPT_PROXY, "") == CURLE_OK &&
           curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, (long)HEALTH_ANSWER_MS) == CURLE_OK &&
           curl_easy_setopt(curl, CURLOPT_SSL_VERIFYPEER, 0L) == CURLE_OK &&
           curl_easy_setopt(curl, CURLOPT_SSL_VERIFYHOST, 0L) == CURLE_OK);
-    (void)curl_easy_setopt(curl, CURLOPT_CAINFO, (char *)NULL);
-    (void)curl_easy_setopt(curl, CURLOPT_CAPATH, (char *)NULL);
+    (void)curl_easy_setopt(curl, CURLOPT_CAINFO, (char *)nullptr);
+    (void)curl_easy_setopt(curl, CURLOPT_CAPATH, (char *)nullptr);
     CURLcode code = curl_easy_perform(curl);
     if (code != CURLE_OK) {
         (void)fprintf(stderr, "batond: no response from %s: %s\n", url, curl_easy_strerror(code));
@@ -57,31 +57,31 @@ static const char *const asked[] = {"BATON_HTTP", "BATON_CLUSTER", "BATON_NODE",
 
 static char *environment(const char *name)
 {
-    for (size_t i = 0; i < sizeof asked / sizeof asked[0]; i++) {
+    for (size_t i = 0; i < _Countof(asked); i++) {
         if (slice_equal(text_skip_bom(slice_of(name)), slice_of(asked[i]))) {
             return getenv(name);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static enum error where(int argc, char *argv[], struct options *options, struct endpoints *endpoints,
                         struct error_text *text)
 {
-    const char *values[] = {NULL, NULL, NULL, NULL, NULL};
+    const char *values[] = {nullptr, nullptr, nullptr, nullptr, nullptr};
     const struct tool_flag flags[] = {
         {.name = "--http", .value = &values[0]},    {.name = "--cluster", .value = &values[1]},
         {.name = "--node", .value = &values[2]},    {.name = "--tls-cert", .value = &values[3]},
         {.name = "--tls-key", .value = &values[4]},
     };
-    enum { FLAGS = sizeof flags / sizeof flags[0] };
+    enum { FLAGS = _Countof(flags) };
     char insecure[] = "--insecure";
     char names[FLAGS][16];
     char *few[2 * FLAGS + 3] = {argv[0], insecure};
     int n = 2;
     enum error error = tool_take_flags(&argc, argv, flags, FLAGS, text);
     for (size_t i = 0; error == ERROR_NONE && i < FLAGS; i++) {
-        if (values[i] != NULL) {
+        if (values[i] != nullptr) {
             (void)snprintf(names[i], sizeof names[i], "%s", flags[i].name);
             few[n++] = names[i];
             few[n++] = (char *)values[i];
@@ -92,7 +92,7 @@ static enum error where(int argc, char *argv[], struct options *options, struct 
     }
     return error != ERROR_NONE
                ? error
-               : options_resolve(options, options->has_cluster ? &options->cluster : NULL, endpoints, text);
+               : options_resolve(options, options->has_cluster ? &options->cluster : nullptr, endpoints, text);
 }
 
 int tool_health(int argc, char *argv[])

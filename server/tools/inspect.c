@@ -50,11 +50,11 @@ static void look_begin(struct look *look, const struct tool_world *world, const 
     *look = (struct look){.table = lock_table_open()};
     buffer_init(&look->notes);
     look->error = storage_open(&options, &look->storage, &look->text);
-    const struct storage_identity *identity = look->storage == NULL ? NULL : storage_identity(look->storage);
-    if (look->error == ERROR_NONE && identity != NULL && identity->initialised) {
+    const struct storage_identity *identity = look->storage == nullptr ? nullptr : storage_identity(look->storage);
+    if (look->error == ERROR_NONE && identity != nullptr && identity->initialised) {
         look->error = offline_load(look->storage, look->table, &look->text);
         look->has_state = look->error == ERROR_NONE;
-    } else if (look->error == ERROR_NONE && identity == NULL) {
+    } else if (look->error == ERROR_NONE && identity == nullptr) {
         look->error =
             error_set(&look->text, ERROR_NOT_FOUND, "is not a data directory: no node has ever started in it");
     }
@@ -62,7 +62,7 @@ static void look_begin(struct look *look, const struct tool_world *world, const 
 
 static void look_end(struct look *look)
 {
-    if (look->storage != NULL) {
+    if (look->storage != nullptr) {
         storage_crash(look->storage); /* a read-only storage has no open files to close */
     }
     lock_table_close(look->table);
@@ -77,7 +77,7 @@ static void look_until_sure(struct look *look, const struct tool_world *world, c
     for (int i = 1; i < LOOKS && look->error != ERROR_NONE && strcmp(look->text.text, before.text) != 0; i++) {
         before = look->text;
         look_end(look);
-        (void)nanosleep(&delay, NULL);
+        (void)nanosleep(&delay, nullptr);
         look_begin(look, world, disk);
     }
 }
@@ -125,7 +125,7 @@ static void tell_members(struct printer *printer, const struct storage *storage)
     size_t n = offline_members(storage, members);
     printer_begin_list(printer, "members");
     for (size_t i = 0; i < n; i++) {
-        printer_begin(printer, NULL);
+        printer_begin(printer, nullptr);
         printer_word(printer, "name", members[i].name);
         printer_word(printer, "role", members[i].role);
         printer_word(printer, "http", members[i].http);
@@ -144,7 +144,7 @@ static void tell_entries(struct printer *printer, const struct storage_loaded *l
     for (size_t i = first; i < loaded->n_entries; i++) {
         buffer_clear(&what);
         offline_describe(&loaded->entries[i], &what);
-        printer_begin(printer, NULL);
+        printer_begin(printer, nullptr);
         printer_number(printer, "index", loaded->first_index + i);
         printer_number(printer, "term", loaded->entries[i].term);
         printer_text(printer, "what", buffer_slice(&what));
@@ -187,8 +187,8 @@ static void tell_storage(struct printer *printer, const struct storage *storage,
 
 static void tell_look(struct printer *printer, const struct look *look, uint64_t shown)
 {
-    const struct storage_identity *identity = look->storage == NULL ? NULL : storage_identity(look->storage);
-    if (identity != NULL) {
+    const struct storage_identity *identity = look->storage == nullptr ? nullptr : storage_identity(look->storage);
+    if (identity != nullptr) {
         tell_identity(printer, identity);
         if (identity->initialised) {
             tell_storage(printer, look->storage, shown);
@@ -200,11 +200,11 @@ static void tell_look(struct printer *printer, const struct look *look, uint64_t
     printer_begin_list(printer, "notes");
     for (size_t at = 0; at < look->notes.len;) {
         const char *sentence = (const char *)look->notes.base + at;
-        printer_word(printer, NULL, sentence);
+        printer_word(printer, nullptr, sentence);
         at += strlen(sentence) + 1;
     }
     printer_end_list(printer);
-    printer_word(printer, "damage", look->error == ERROR_NONE ? NULL : look->text.text);
+    printer_word(printer, "damage", look->error == ERROR_NONE ? nullptr : look->text.text);
 }
 
 /* ---- directories, backups and arguments ---- */
@@ -266,17 +266,17 @@ static int inspect_backup(const char *path, struct printer *printer)
     if (error == ERROR_NONE) {
         tell_state(printer, table);
     }
-    printer_word(printer, "damage", error == ERROR_NONE ? NULL : text.text);
+    printer_word(printer, "damage", error == ERROR_NONE ? nullptr : text.text);
     lock_table_close(table);
     return error == ERROR_NONE ? EXIT_ASKED : tool_fail(error, path, &text);
 }
 
 static enum error read_arguments(int argc, char *argv[], bool *is_json, uint64_t *shown, struct error_text *text)
 {
-    const char *entries = NULL;
-    const struct tool_flag flags[] = {{"--json", NULL, is_json}, {"--entries", &entries, NULL}};
-    enum error error = tool_take_flags(&argc, argv, flags, sizeof flags / sizeof flags[0], text);
-    if (error == ERROR_NONE && entries != NULL) {
+    const char *entries = nullptr;
+    const struct tool_flag flags[] = {{"--json", nullptr, is_json}, {"--entries", &entries, nullptr}};
+    enum error error = tool_take_flags(&argc, argv, flags, _Countof(flags), text);
+    if (error == ERROR_NONE && entries != nullptr) {
         error = tool_parse_number("--entries", entries, shown, text);
     }
     if (error == ERROR_NONE && (argc != 2 || argv[1][0] == '-')) {

@@ -33,12 +33,12 @@ enum { PATH_BYTES = 4096, NAME_BYTES = 32 };
 static int arguments_read(struct new_cluster *tool, int argc, char *argv[], bool is_restore)
 {
     struct error_text text = {{0}};
-    const struct tool_flag flags[] = {{"--min-token", &tool->min_token, NULL}, {"--from", &tool->from, NULL}};
+    const struct tool_flag flags[] = {{"--min-token", &tool->min_token, nullptr}, {"--from", &tool->from, nullptr}};
     enum error error = tool_take_flags(&argc, argv, flags, is_restore ? 2 : 1, &text);
-    if (error == ERROR_NONE && tool->min_token != NULL) {
+    if (error == ERROR_NONE && tool->min_token != nullptr) {
         error = tool_parse_number("--min-token", tool->min_token, &tool->next_token, &text);
     }
-    if (error == ERROR_NONE && is_restore && tool->from == NULL) {
+    if (error == ERROR_NONE && is_restore && tool->from == nullptr) {
         error = error_set(&text, ERROR_INVALID, "specify the backup: --from FILE");
     }
     if (error != ERROR_NONE) {
@@ -64,7 +64,7 @@ enum error new_cluster_choose_self(struct new_cluster *tool, const struct spec *
     if (error != ERROR_NONE) {
         return error;
     }
-    if (spec != NULL) {
+    if (spec != nullptr) {
         const struct replica_member *own = spec_find(spec, options->node);
         spec_single(own->name, own->host, own->http_port, own->raft_port, &tool->self);
         return ERROR_NONE;
@@ -174,14 +174,14 @@ enum error new_cluster_look(struct new_cluster *tool, const struct disk *disk, s
  * refuse never replaces the old files. */
 static enum error new_read(struct new_cluster *tool)
 {
-    struct storage *storage = NULL;
+    struct storage *storage = nullptr;
     lock_table_close(tool->table);
     tool->table = lock_table_open();
     enum error error = new_cluster_look(tool, &tool->new_disk, &storage);
     if (error == ERROR_NONE) {
         error = offline_load(storage, tool->table, &tool->text);
     }
-    if (storage != NULL) {
+    if (storage != nullptr) {
         storage_crash(storage);
     }
     return error;
@@ -216,22 +216,22 @@ static enum error disk_refuse(struct new_cluster *tool, enum error error, const 
     return error_set(&tool->text, error, "%s: %s", what, strerror(os_error));
 }
 
-static const char *const parts[] = {"log", "snapshot", "vote", NULL}; /* a node's files besides `identity` */
-static const char *const nobodys[] = {"lock", "lost+found", SETUP_DATA_MARK, STORAGE_NEW, STORAGE_NEW_TMP, NULL};
+static const char *const parts[] = {"log", "snapshot", "vote", nullptr}; /* a node's files besides `identity` */
+static const char *const nobodys[] = {"lock", "lost+found", SETUP_DATA_MARK, STORAGE_NEW, STORAGE_NEW_TMP, nullptr};
 
 static bool is_one_of(const char *name, const char *const *names)
 {
-    while (*names != NULL && strcmp(name, *names) != 0) {
+    while (*names != nullptr && strcmp(name, *names) != 0) {
         names++;
     }
-    return *names != NULL;
+    return *names != nullptr;
 }
 
 static void names_each(void *arg, const char *name)
 {
     struct names *names = arg;
     if (strncmp(name, KEPT, sizeof KEPT - 1) == 0) {
-        unsigned long number = strtoul(name + sizeof KEPT - 1, NULL, 10);
+        unsigned long number = strtoul(name + sizeof KEPT - 1, nullptr, 10);
         names->kept = number > names->kept && number < 1000000 ? (unsigned)number : names->kept;
     }
     names->has_identity = names->has_identity || strcmp(name, "identity") == 0;
@@ -251,7 +251,7 @@ enum error new_cluster_clear(struct new_cluster *tool, const struct names *names
             return disk_refuse(tool, error, "can't be written", os_error);
         }
     }
-    for (size_t i = 0; parts[i] != NULL && !names->has_identity; i++) {
+    for (size_t i = 0; parts[i] != nullptr && !names->has_identity; i++) {
         tree_remove(tool, parts[i]);
     }
     tree_remove(tool, STORAGE_NEW_TMP);
@@ -289,7 +289,7 @@ enum error new_cluster_resume(struct new_cluster *tool, unsigned kept)
 {
     char name[NAME_BYTES];
     (void)snprintf(name, sizeof name, KEPT "%u", kept);
-    enum error error = storage_replace(&tool->disk, STORAGE_NEW, kept == 0 ? NULL : name, &tool->text);
+    enum error error = storage_replace(&tool->disk, STORAGE_NEW, kept == 0 ? nullptr : name, &tool->text);
     if (error == ERROR_NONE) {
         new_remove(tool);
     }
@@ -327,7 +327,7 @@ enum error new_cluster_make(struct new_cluster *tool, unsigned kept)
 
 int new_cluster_begin(struct new_cluster *tool, int argc, char *argv[], bool is_restore)
 {
-    *tool = (struct new_cluster){.from = NULL};
+    *tool = (struct new_cluster){.from = nullptr};
     int exit_code = arguments_read(tool, argc, argv, is_restore);
     if (exit_code != EXIT_ASKED) {
         options_close(&tool->options);

@@ -14,7 +14,7 @@ void printer_open(struct printer *printer, bool is_json)
     buffer_init(&printer->text);
     printer->json.text = &printer->text;
     if (is_json) {
-        json_begin(&printer->json, NULL, '{');
+        json_begin(&printer->json, nullptr, '{');
     }
 }
 
@@ -46,7 +46,7 @@ void printer_begin(struct printer *printer, const char *name)
         json_begin(&printer->json, name, '{');
         return;
     }
-    if (name == NULL) {
+    if (name == nullptr) {
         printer->is_item = true;
     } else {
         line_begin(printer, name);
@@ -87,13 +87,13 @@ void printer_text(struct printer *printer, const char *name, struct slice value)
         json_put_text_or_null(&printer->json, name, value);
         return;
     }
-    if (name == NULL) {
+    if (name == nullptr) {
         buffer_printf(&printer->text, "%*s-", (int)(2 * printer->depth), "");
     } else {
         line_begin(printer, name);
     }
-    buffer_printf(&printer->text, " %.*s\n", value.base == NULL ? 1 : (int)value.len,
-                  value.base == NULL ? "-" : (const char *)value.base);
+    buffer_printf(&printer->text, " %.*s\n", value.base == nullptr ? 1 : (int)value.len,
+                  value.base == nullptr ? "-" : (const char *)value.base);
 }
 
 void printer_word(struct printer *printer, const char *name, const char *value)
@@ -115,7 +115,7 @@ void printer_instant_text(int64_t wall_ms, char text[PRINTER_INSTANT_BYTES])
 {
     time_t seconds = (time_t)(wall_ms / 1000);
     struct tm parts;
-    if (gmtime_r(&seconds, &parts) == NULL ||
+    if (gmtime_r(&seconds, &parts) == nullptr ||
         strftime(text, PRINTER_INSTANT_BYTES, "%Y-%m-%dT%H:%M:%SZ", &parts) == 0) {
         (void)snprintf(text, PRINTER_INSTANT_BYTES, "?");
     }

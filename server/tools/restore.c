@@ -27,7 +27,7 @@ static enum error restore(struct new_cluster *tool)
     struct backup_info info;
     struct error_text why = {{0}};
     const struct options *options = &tool->options;
-    enum error error = new_cluster_choose_self(tool, options->has_cluster ? &options->cluster : NULL);
+    enum error error = new_cluster_choose_self(tool, options->has_cluster ? &options->cluster : nullptr);
     if (error != ERROR_NONE) {
         return error;
     }
@@ -88,7 +88,7 @@ static enum error check_owner(struct new_cluster *tool, const struct storage *st
     struct storage_loaded loaded = {.n_entries = 0};
     struct options *options = &tool->options;
     const struct storage_identity *identity = storage_identity(storage);
-    if (identity != NULL && identity->initialised) {
+    if (identity != nullptr && identity->initialised) {
         storage_loaded(storage, &loaded);
     }
     if (loaded.n_entries == 0 && loaded.snapshot.index == 0) {
@@ -124,7 +124,7 @@ static enum error choose_self(struct new_cluster *tool, struct slice first_spec)
  * owner, and chooses the new cluster's address. */
 static enum error state_read(struct new_cluster *tool)
 {
-    struct storage *storage = NULL;
+    struct storage *storage = nullptr;
     enum error error = new_cluster_look(tool, &tool->disk, &storage);
     if (error == ERROR_NONE) {
         error = check_owner(tool, storage);
@@ -135,7 +135,7 @@ static enum error state_read(struct new_cluster *tool)
     if (error == ERROR_NONE) {
         error = offline_load(storage, tool->table, &tool->text);
     }
-    if (storage != NULL) {
+    if (storage != nullptr) {
         storage_crash(storage);
     }
     return error;

@@ -27,7 +27,7 @@ void new_cluster_print_reboots(const struct new_cluster *tool)
     struct list_query query = {.prefix = slice_of(REBOOT_LOCK_PREFIX), .limit = LIMIT_LIST};
     enum list_rest rest = LIST_REST_OTHERS;
     bool is_first = true;
-    CHECK(page != NULL);
+    CHECK(page != nullptr);
     while (rest != LIST_REST_NONE) {
         size_t n = lock_table_list_locks(tool->table, &query, page, &rest);
         for (size_t i = 0; i < n; i++) {

@@ -46,7 +46,7 @@ int tool_setup(int argc, char *argv[])
         {.name = "--help", .is_given = &wants_help},
     };
     struct error_text text = {{0}};
-    enum error error = tool_take_flags(&argc, argv, flags, sizeof flags / sizeof flags[0], &text);
+    enum error error = tool_take_flags(&argc, argv, flags, _Countof(flags), &text);
     if (wants_help) {
         (void)fputs(setup_help, stdout);
         return EXIT_ASKED;
@@ -63,17 +63,17 @@ int tool_setup(int argc, char *argv[])
     if (error != ERROR_NONE) {
         return tool_fail(error, "setup", &text);
     }
-    request.file = argc == 2 ? argv[1] : NULL;
+    request.file = argc == 2 ? argv[1] : nullptr;
     return setup_run(&request);
 }
 
 int tool_service(int argc, char *argv[])
 {
-    const char *root = NULL;
+    const char *root = nullptr;
     bool wants_help = false;
     const struct tool_flag flags[] = {{.name = "--root", .value = &root}, {.name = "--help", .is_given = &wants_help}};
     struct error_text text = {{0}};
-    enum error error = tool_take_flags(&argc, argv, flags, sizeof flags / sizeof flags[0], &text);
+    enum error error = tool_take_flags(&argc, argv, flags, _Countof(flags), &text);
     if (error != ERROR_NONE) {
         return tool_fail(error, "service", &text);
     }
@@ -81,6 +81,6 @@ int tool_service(int argc, char *argv[])
         (void)fputs(service_help, stdout);
         return EXIT_ASKED;
     }
-    argv[argc] = NULL;
+    argv[argc] = nullptr;
     return setup_exec_service(SETUP_NODE, root, argv + 1);
 }

@@ -11,7 +11,7 @@ static const struct {
     int (*run)(int argc, char *argv[]);
 } tools[] = {{"restore", tool_restore}, {"recover", tool_recover}, {"inspect", tool_inspect},
              {"health", tool_health},   {"setup", tool_setup},     {"service", tool_service}};
-#define N_TOOLS (sizeof tools / sizeof tools[0])
+#define N_TOOLS _Countof(tools)
 
 bool tool_is_named(const char *word)
 {

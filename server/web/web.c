@@ -87,7 +87,7 @@ static const struct {
 
 bool web_file(size_t i, struct web_file *file)
 {
-    if (i >= sizeof rows / sizeof rows[0]) {
+    if (i >= _Countof(rows)) {
         return false;
     }
     file->path = rows[i].path;

@@ -61,10 +61,10 @@ int main(int argc, char **argv)
     if (n == 0) {
         errx(64, "usage: bench_disk DIRECTORY PROCESSES");
     }
-    struct shared *shared = mmap(NULL, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    struct shared *shared = mmap(nullptr, sizeof *shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     uint8_t *blocks = aligned_alloc(BLOCK_BYTES, WRITES * BLOCK_BYTES);
     pthread_barrierattr_t between_processes;
-    CHECK(shared != MAP_FAILED && blocks != NULL && pthread_barrierattr_init(&between_processes) == 0);
+    CHECK(shared != MAP_FAILED && blocks != nullptr && pthread_barrierattr_init(&between_processes) == 0);
     CHECK(pthread_barrierattr_setpshared(&between_processes, PTHREAD_PROCESS_SHARED) == 0);
     CHECK(pthread_barrier_init(&shared->barrier, &between_processes, (unsigned)n) == 0);
     memset(blocks, 'b', WRITES * BLOCK_BYTES);

@@ -12,7 +12,7 @@ static enum MHD_Result answer(void *response, struct MHD_Connection *connection,
                               const char *version, const char *upload, size_t *upload_len, void **context)
 {
     (void)url, (void)method, (void)version, (void)upload;
-    if (*context == NULL || *upload_len > 0) {
+    if (*context == nullptr || *upload_len > 0) {
         /* Responding before the whole request is read would close the connection. */
         *context = response;
         *upload_len = 0;
@@ -28,10 +28,10 @@ int main(int argc, char **argv)
     }
     uint16_t port = (uint16_t)argument_number(argv[1], UINT16_MAX);
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(port), .sin_addr = {htonl(INADDR_LOOPBACK)}};
-    struct MHD_Response *response = MHD_create_response_from_buffer(0, NULL, MHD_RESPMEM_PERSISTENT);
-    struct MHD_Daemon *daemon = MHD_start_daemon(MHD_USE_EPOLL, port, NULL, NULL, answer, response,
+    struct MHD_Response *response = MHD_create_response_from_buffer(0, nullptr, MHD_RESPMEM_PERSISTENT);
+    struct MHD_Daemon *daemon = MHD_start_daemon(MHD_USE_EPOLL, port, nullptr, nullptr, answer, response,
                                                  MHD_OPTION_SOCK_ADDR, &address, MHD_OPTION_END);
-    if (daemon == NULL) {
+    if (daemon == nullptr) {
         err(1, "port %u", port);
     }
     /* Poll here, because libmicrohttpd's own loop (0.9.75) hangs when a multiple of 128 connections is ready. */

@@ -42,7 +42,7 @@ void client_send(struct client *client)
     if (out->len == 0) {
         return;
     }
-    ssize_t n = client->tls != NULL ? gnutls_record_send(client->tls, out->base, out->len)
+    ssize_t n = client->tls != nullptr ? gnutls_record_send(client->tls, out->base, out->len)
                                     : send(client->fd, out->base, out->len, MSG_NOSIGNAL);
     if (n != (ssize_t)out->len) {
         err(1, "%s can't send", client->name);
@@ -53,7 +53,7 @@ void client_send(struct client *client)
 void client_receive(struct client *client)
 {
     char bytes[READ_BYTES + 1];
-    ssize_t n = client->tls != NULL ? gnutls_record_recv(client->tls, bytes, READ_BYTES)
+    ssize_t n = client->tls != nullptr ? gnutls_record_recv(client->tls, bytes, READ_BYTES)
                                     : recv(client->fd, bytes, READ_BYTES, 0);
     if (n <= 0) {
         errx(1, "%s lost its connection", client->name);
@@ -120,7 +120,7 @@ static void load_connect(struct load *load, uint16_t port, bool is_tls)
     if (is_tls) {
         client_shake_hands(client);
     }
-    if (load->protocol->open != NULL) {
+    if (load->protocol->open != nullptr) {
         load->protocol->open(client);
     }
     struct epoll_event event = {.events = EPOLLIN, .data.ptr = client};
@@ -156,7 +156,7 @@ static void load_run(struct load *load)
         struct epoll_event events[CONNECTIONS_MAX];
         uint64_t wait_ns = pause_ns > 0 ? pause_ns : PATIENCE_S * NS_PER_S;
         const struct timespec wait = {.tv_sec = (time_t)(wait_ns / NS_PER_S), .tv_nsec = (long)(wait_ns % NS_PER_S)};
-        int n = epoll_pwait2(load->epoll, events, CONNECTIONS_MAX, &wait, NULL);
+        int n = epoll_pwait2(load->epoll, events, CONNECTIONS_MAX, &wait, nullptr);
         if (n < 0) {
             err(1, "epoll_pwait2");
         }
@@ -201,7 +201,7 @@ static const struct protocol *protocol_named(const char *name)
 {
     const struct protocol *const all[] = {&speak_baton,     &speak_baton_form, &speak_empty, &speak_etcd_json,
                                           &speak_etcd_grpc, &speak_zookeeper,  &speak_redis};
-    for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
+    for (size_t i = 0; i < _Countof(all); i++) {
         if (strcmp(all[i]->name, name) == 0) {
             return all[i];
         }
@@ -234,7 +234,7 @@ int main(int argc, char **argv)
     uint64_t elapsed_ns = now_ns() - load.began_ns;
     meet_caller("end");
     load_turn_over(&load, true);
-    for (size_t i = 0; load.protocol->close != NULL && i < load.n_clients; i++) {
+    for (size_t i = 0; load.protocol->close != nullptr && i < load.n_clients; i++) {
         load.protocol->close(&load.clients[i]);
     }
     samples_print(&load.samples, elapsed_ns);

@@ -129,12 +129,12 @@ static void grpc_open(struct client *client)
 {
     struct channel *channel = calloc(1, sizeof *channel);
     nghttp2_session_callbacks *callbacks;
-    CHECK(channel != NULL && nghttp2_session_callbacks_new(&callbacks) == 0);
+    CHECK(channel != nullptr && nghttp2_session_callbacks_new(&callbacks) == 0);
     nghttp2_session_callbacks_set_on_data_chunk_recv_callback(callbacks, take_answer);
     nghttp2_session_callbacks_set_on_stream_close_callback(callbacks, stream_closed);
     CHECK(nghttp2_session_client_new(&channel->http2, callbacks, channel) == 0);
     nghttp2_session_callbacks_del(callbacks);
-    CHECK(nghttp2_submit_settings(channel->http2, NGHTTP2_FLAG_NONE, NULL, 0) == 0);
+    CHECK(nghttp2_submit_settings(channel->http2, NGHTTP2_FLAG_NONE, nullptr, 0) == 0);
     encode_acquire(&channel->acquire, client->name);
     encode_release(&channel->release, client->name);
     client->session = channel;
@@ -158,7 +158,7 @@ static void grpc_ask(struct client *client)
     };
     const nghttp2_data_provider body = {.source.ptr = client->holds ? &channel->release : &channel->acquire,
                                         .read_callback = give_message};
-    CHECK(nghttp2_submit_request(channel->http2, NULL, headers, sizeof headers / sizeof headers[0], &body, NULL) > 0);
+    CHECK(nghttp2_submit_request(channel->http2, nullptr, headers, _Countof(headers), &body, nullptr) > 0);
     collect_frames(client);
 }
 

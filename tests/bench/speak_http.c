@@ -21,16 +21,16 @@ static const char *whole_body(const struct client *client)
     static const char stated[] = "\r\nContent-Length: ";
     const char *text = (const char *)client->in.base;
     const char *body = strstr(text, "\r\n\r\n");
-    if (body == NULL) {
-        return NULL;
+    if (body == nullptr) {
+        return nullptr;
     }
     body += 4;
     const char *length = strstr(text, stated);
-    const char *last_chunk = length == NULL ? strstr(body, "\r\n0\r\n") : NULL;
-    bool is_whole = length != NULL ? strlen(body) >= strtoul(length + sizeof stated - 1, NULL, 10)
-                                   : last_chunk != NULL && strstr(last_chunk, "\r\n\r\n") != NULL;
+    const char *last_chunk = length == nullptr ? strstr(body, "\r\n0\r\n") : nullptr;
+    bool is_whole = length != nullptr ? strlen(body) >= strtoul(length + sizeof stated - 1, nullptr, 10)
+                                   : last_chunk != nullptr && strstr(last_chunk, "\r\n\r\n") != nullptr;
     if (!is_whole) {
-        return NULL;
+        return nullptr;
     }
     client_expect(client, strncmp(text, "HTTP/1.1 20", 11) == 0);
     return body;
@@ -52,11 +52,11 @@ static bool baton_hear(struct client *client)
 {
     static const char key[] = "\"token\":";
     const char *body = whole_body(client);
-    if (body == NULL) {
+    if (body == nullptr) {
         return false;
     }
     const char *field = strstr(body, key);
-    uint64_t token = field == NULL ? 0 : strtoull(field + sizeof key - 1, NULL, 10);
+    uint64_t token = field == nullptr ? 0 : strtoull(field + sizeof key - 1, nullptr, 10);
     client_expect(client, client->holds ? token == client->token : token > client->token);
     client->token = token;
     return true;
@@ -83,10 +83,10 @@ static bool form_hear(struct client *client)
         return baton_hear(client);
     }
     const char *body = whole_body(client);
-    if (body == NULL) {
+    if (body == nullptr) {
         return false;
     }
-    uint64_t token = strtoull(body, NULL, 10);
+    uint64_t token = strtoull(body, nullptr, 10);
     client_expect(client, token > client->token);
     client->token = token;
     return true;
@@ -94,7 +94,7 @@ static bool form_hear(struct client *client)
 
 static bool empty_hear(struct client *client)
 {
-    return whole_body(client) != NULL;
+    return whole_body(client) != nullptr;
 }
 
 static void etcd_open(struct client *client)
@@ -123,10 +123,10 @@ static void etcd_ask(struct client *client)
 static bool etcd_hear(struct client *client)
 {
     const char *body = whole_body(client);
-    if (body != NULL) {
-        client_expect(client, strstr(body, client->holds ? "\"deleted\":\"1\"" : "\"succeeded\":true") != NULL);
+    if (body != nullptr) {
+        client_expect(client, strstr(body, client->holds ? "\"deleted\":\"1\"" : "\"succeeded\":true") != nullptr);
     }
-    return body != NULL;
+    return body != nullptr;
 }
 
 const struct protocol speak_baton = {.name = "baton", .ask = baton_ask, .hear = baton_hear};

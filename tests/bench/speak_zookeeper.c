@@ -63,7 +63,7 @@ static void zookeeper_open(struct client *client)
     /* The connect request: length, version, last transaction seen (64 bits), timeout, session id 0 (64 bits), and an
      * empty password. */
     const int32_t hello[] = {0, 0, 0, 0, SESSION_MS, 0, 0, 0};
-    for (size_t i = 0; i < sizeof hello / sizeof hello[0]; i++) {
+    for (size_t i = 0; i < _Countof(hello); i++) {
         put_number(&client->out, hello[i]);
     }
     buffer_append(&client->out, &(uint8_t){0}, 1); /* readOnly = false */

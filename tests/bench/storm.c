@@ -46,12 +46,12 @@ struct storm {
 static void read_requests(struct storm *storm, const char *path)
 {
     FILE *file = fopen(path, "r");
-    if (file == NULL) {
+    if (file == nullptr) {
         err(1, "%s", path);
     }
     struct buffer hosts = {0};
-    char *request = NULL;
-    for (size_t size = 0; getdelim(&request, &size, 0, file) > 0; request = NULL, size = 0) {
+    char *request = nullptr;
+    for (size_t size = 0; getdelim(&request, &size, 0, file) > 0; request = nullptr, size = 0) {
         buffer_append(&hosts, &(struct host){.request = request}, sizeof(struct host));
     }
     free(request);
@@ -66,13 +66,13 @@ static bool response_is_complete(const char *text)
 {
     static const char stated[] = "\r\nContent-Length: ";
     const char *body = strstr(text, "\r\n\r\n");
-    if (body == NULL) {
+    if (body == nullptr) {
         return false;
     }
     const char *length = strstr(text, stated);
-    const char *last_chunk = length == NULL ? strstr(body, "\r\n0\r\n") : NULL;
-    return length != NULL ? strlen(body + 4) >= strtoul(length + sizeof stated - 1, NULL, 10)
-                          : last_chunk != NULL && strstr(last_chunk, "\r\n\r\n") != NULL;
+    const char *last_chunk = length == nullptr ? strstr(body, "\r\n0\r\n") : nullptr;
+    return length != nullptr ? strlen(body + 4) >= strtoul(length + sizeof stated - 1, nullptr, 10)
+                          : last_chunk != nullptr && strstr(last_chunk, "\r\n\r\n") != nullptr;
 }
 
 /* Returns whether the I/O call succeeded, or false if the socket isn't ready. Any other failure ends the program. */
@@ -81,8 +81,8 @@ static bool has_succeeded(const struct host *host, ssize_t result, const char *w
     if (result >= 0) {
         return true;
     }
-    if (host->tls != NULL ? result != GNUTLS_E_AGAIN : errno != EAGAIN) {
-        errx(1, "%s: %s", what, host->tls != NULL ? gnutls_strerror((int)result) : strerror(errno));
+    if (host->tls != nullptr ? result != GNUTLS_E_AGAIN : errno != EAGAIN) {
+        errx(1, "%s: %s", what, host->tls != nullptr ? gnutls_strerror((int)result) : strerror(errno));
     }
     return false;
 }
@@ -90,7 +90,7 @@ static bool has_succeeded(const struct host *host, ssize_t result, const char *w
 static bool host_send(const struct host *host)
 {
     size_t len = strlen(host->request);
-    ssize_t n = host->tls != NULL ? gnutls_record_send(host->tls, host->request, len)
+    ssize_t n = host->tls != nullptr ? gnutls_record_send(host->tls, host->request, len)
                                   : send(host->fd, host->request, len, MSG_NOSIGNAL);
     CHECK(n < 0 || (size_t)n == len);
     return has_succeeded(host, n, "send");
@@ -103,7 +103,7 @@ static bool host_receive(struct host *host)
         char bytes[READ_BYTES + 1];
         errno = 0;
         ssize_t n =
-            host->tls != NULL ? gnutls_record_recv(host->tls, bytes, READ_BYTES) : recv(host->fd, bytes, READ_BYTES, 0);
+            host->tls != nullptr ? gnutls_record_recv(host->tls, bytes, READ_BYTES) : recv(host->fd, bytes, READ_BYTES, 0);
         if (n == 0) {
             errx(1, "a connection was closed without a response");
         }
@@ -123,12 +123,12 @@ static bool host_receive(struct host *host)
 static void host_finish(struct storm *storm, struct host *host)
 {
     const char *text = (const char *)host->response.base;
-    long status = strtol(text + strlen("HTTP/1.1"), NULL, 10);
+    long status = strtol(text + strlen("HTTP/1.1"), nullptr, 10);
     storm->n_errors += status != 200 && status != 201 && status != 409;
-    storm->n_winners += strstr(text, storm->winner) != NULL;
+    storm->n_winners += strstr(text, storm->winner) != nullptr;
     storm->n_done++;
     host->stage = STAGE_DONE;
-    if (host->tls != NULL) {
+    if (host->tls != nullptr) {
         gnutls_deinit(host->tls);
     }
     buffer_close(&host->response);
@@ -176,8 +176,8 @@ static void host_open(struct storm *storm)
         (connect(host->fd, (const struct sockaddr *)&to, sizeof to) != 0 && errno != EINPROGRESS)) {
         err(1, "connection %zu", i);
     }
-    host->stage = storm->credentials != NULL ? STAGE_HANDSHAKE : STAGE_SEND;
-    if (storm->credentials != NULL) {
+    host->stage = storm->credentials != nullptr ? STAGE_HANDSHAKE : STAGE_SEND;
+    if (storm->credentials != nullptr) {
         host_start_tls(storm, host);
     }
     host_step(storm, host, 0); /* on loopback it is connected already, unless the accept queue is full */
@@ -195,7 +195,7 @@ static bool may_open(const struct storm *storm)
 
 static void storm_run(struct storm *storm)
 {
-    const unsigned burst = storm->credentials != NULL ? OPEN_MAX : BURST;
+    const unsigned burst = storm->credentials != nullptr ? OPEN_MAX : BURST;
     while (storm->n_done < storm->n_hosts) {
         for (unsigned i = 0; i < burst && may_open(storm); i++) {
             host_open(storm);
@@ -221,7 +221,7 @@ int main(int argc, char **argv)
     storm.winner = argv[2];
     if (strcmp(argv[3], "tls") == 0) {
         CHECK(gnutls_certificate_allocate_credentials(&storm.credentials) == 0);
-        CHECK(gnutls_priority_init(&storm.priority, "NORMAL:-GROUP-ALL:+GROUP-X25519:+GROUP-SECP256R1", NULL) == 0);
+        CHECK(gnutls_priority_init(&storm.priority, "NORMAL:-GROUP-ALL:+GROUP-X25519:+GROUP-SECP256R1", nullptr) == 0);
     }
     for (int i = 4; i < argc; i++) {
         storm.ports[storm.n_ports++] = (uint16_t)argument_number(argv[i], UINT16_MAX);

@@ -18,7 +18,7 @@ static void show_event_run(const struct event *event, struct contract_text *text
     text_piece(text, "group", core_piece(event->group));
     text_piece(text, "outcome", piece_of(run_outcome_name(run->outcome)));
     const char *late = core_late_name(run->late_outcome);
-    text_piece(text, "late_outcome", piece_of(late == NULL ? "none" : late));
+    text_piece(text, "late_outcome", piece_of(late == nullptr ? "none" : late));
     text_flag(text, "newly_revoked", run->is_newly_revoked);
     text_flag(text, "newly_freed", run->is_newly_freed);
 }
@@ -142,10 +142,10 @@ static void show_outcome_objects(const struct outcome *outcome, struct contract_
     if (outcome->has_policy) {
         core_show_policy(&outcome->policy, text);
     }
-    if (outcome->timetable != NULL) {
+    if (outcome->timetable != nullptr) {
         core_show_timetable(outcome->timetable, text);
     }
-    if (outcome->firing != NULL) {
+    if (outcome->firing != nullptr) {
         core_show_firing(outcome->firing, "  firing", text);
     }
 }
@@ -257,7 +257,7 @@ void contract_core_advance(struct contract_core *core, const struct contract_ent
     if (promise.is_given) {
         check_promise(core, &again, promise, events);
     }
-    if (core->promise != NULL) {
+    if (core->promise != nullptr) {
         contract_promise_advance(core->promise, entry->now_ms);
     }
 }
@@ -296,7 +296,7 @@ struct contract_core_answer contract_core_apply(struct contract_core *core, cons
     }
     lock_table_apply(core->table, &core->context, &made, &outcome);
     core_show_outcome(&outcome, answer);
-    if (core->promise != NULL) {
+    if (core->promise != nullptr) {
         text_add(answer, contract_promise_hear(core->promise, command, &outcome));
     }
     struct digest128 after = is_checked ? lock_table_digest(core->table) : before;
@@ -339,7 +339,7 @@ struct contract_core *contract_core_open(uint32_t rules)
 {
     struct contract_core *core = calloc(1, sizeof *core);
     struct outcome outcome;
-    CHECK(core != NULL);
+    CHECK(core != nullptr);
     core->table = lock_table_open();
     core->context.index = 1;
     lock_table_advance(core->table, &core->context);

@@ -2,12 +2,12 @@
 
 struct slice core_slice(const char *text)
 {
-    return slice_of(text[0] == '\0' ? NULL : text);
+    return slice_of(text[0] == '\0' ? nullptr : text);
 }
 
 static enum grant_phase make_phase(const char *phase)
 {
-    if (phase == NULL) {
+    if (phase == nullptr) {
         return PHASE_NONE;
     }
     return slice_equal(slice_of(phase), slice_of("rebooting")) ? PHASE_REBOOTING : PHASE_VERIFYING;
@@ -52,8 +52,8 @@ static struct declaration make_declaration(const struct contract_declaration *de
     return (struct declaration){
         .definition = make_definition(&declaration->definition),
         .info = {.estimate_ms = declaration->info.estimate_ms,
-                 .description = slice_of(declaration->has_description ? declaration->info.description : NULL),
-                 .source = slice_of(declaration->has_source ? declaration->info.source : NULL),
+                 .description = slice_of(declaration->has_description ? declaration->info.description : nullptr),
+                 .source = slice_of(declaration->has_source ? declaration->info.source : nullptr),
                  .expected_every_ms = declaration->info.expected_every_ms},
         .has_expected_every = declaration->has_expected_every,
         .has_estimate = declaration->has_estimate,
@@ -80,7 +80,7 @@ static struct run_report make_report(const struct contract_report *from)
 {
     struct run_report report = {
         .message = core_slice(from->message), .has_exit_code = from->has_exit_code, .exit_code = from->exit_code};
-    CHECK(from->failure == NULL || firing_reason_parse(slice_of(from->failure), &report.failure));
+    CHECK(from->failure == nullptr || firing_reason_parse(slice_of(from->failure), &report.failure));
     return report;
 }
 
@@ -96,7 +96,7 @@ static struct command make_tick(const struct contract_command *from)
                                      .gap_first_s = tick->gap_first_s,
                                      .gap_last_s = tick->gap_last_s,
                                      .instants_s = tick->instants_s,
-                                     .locals_s = tick->locals_s[0] != 0 ? tick->locals_s : NULL,
+                                     .locals_s = tick->locals_s[0] != 0 ? tick->locals_s : nullptr,
                                      .n_instants = tick->n_instants,
                                      .outage_from_ms = tick->outage_from_ms,
                                      .outage_to_ms = tick->outage_to_ms}};
@@ -107,7 +107,7 @@ static struct command make_acquire(const struct contract_command *from, struct d
     *declaration = make_declaration(&from->declaration);
     const struct contract_body *body = &from->body;
     enum firing_reason decline = FIRING_REASON_NONE;
-    CHECK(from->decline == NULL || firing_reason_parse(slice_of(from->decline), &decline));
+    CHECK(from->decline == nullptr || firing_reason_parse(slice_of(from->decline), &decline));
     return (struct command){.kind = COMMAND_ACQUIRE,
                             .acquire = {.schedule_id = core_slice(from->name),
                                         .holder = core_slice(body->holder),
@@ -133,7 +133,7 @@ static struct command make_acquire(const struct contract_command *from, struct d
                                         .stage = from->stage,
                                         .wait_age = (enum wait_age)from->wait_age,
                                         .decline_message = core_slice(from->report.message),
-                                        .declaration = from->has_declaration ? declaration : NULL,
+                                        .declaration = from->has_declaration ? declaration : nullptr,
                                         .facts = make_facts(&from->facts)}};
 }
 

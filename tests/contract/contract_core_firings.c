@@ -15,7 +15,7 @@ void core_take_text(char to[CONTRACT_TEXT], struct slice from)
 
 const char *core_reason_name(enum firing_reason reason)
 {
-    return reason == FIRING_REASON_NONE ? NULL : firing_reason_name(reason);
+    return reason == FIRING_REASON_NONE ? nullptr : firing_reason_name(reason);
 }
 
 struct contract_firing_answer core_firing(const struct firing_view *view)
@@ -118,7 +118,7 @@ void core_show_notes(const struct outcome *outcome, struct contract_text *text)
         .is_ahead = from->is_ahead,
         .is_unplanned = from->is_unplanned,
         .next_s = from->next_s,
-        .declaration = from->declaration == DECLARATION_NONE ? NULL : declaration_status_name(from->declaration),
+        .declaration = from->declaration == DECLARATION_NONE ? nullptr : declaration_status_name(from->declaration),
         .n_conflicts = from->n_conflicts,
         .blocked_by = released_blocked_by(outcome->code),
         .planned_s = from->planned_s,
@@ -196,7 +196,7 @@ struct contract_command core_tick(const struct tick_command *tick)
     core_take_text(command.name, tick->schedule_id);
     for (size_t i = 0; i < tick->n_instants; i++) {
         command.tick.instants_s[i] = tick->instants_s[i];
-        command.tick.locals_s[i] = tick->locals_s != NULL ? tick->locals_s[i] : 0;
+        command.tick.locals_s[i] = tick->locals_s != nullptr ? tick->locals_s[i] : 0;
     }
     return command;
 }

@@ -93,7 +93,7 @@ static void list_policies(struct contract_core *core, struct list_query query, s
 {
     struct policy_view views[PAGE];
     bool more = true;
-    query.holder = slice_of(NULL);
+    query.holder = slice_of(nullptr);
     while (more) {
         size_t n = lock_table_list_policies(core->table, &query, views, &more);
         for (size_t i = 0; i < n; i++) {
@@ -153,8 +153,8 @@ void contract_core_look(struct contract_core *core, const struct contract_comman
     CHECK(look->slots >= 1 && look->slots <= PAGE);
     look_at_counts(core, text);
     look_at_schedule(core, slice_of(look->name), text);
-    struct list_query query = {.prefix = slice_of(look->key[0] == '\0' ? NULL : look->key),
-                               .holder = slice_of(look->body.holder[0] == '\0' ? NULL : look->body.holder),
+    struct list_query query = {.prefix = slice_of(look->key[0] == '\0' ? nullptr : look->key),
+                               .holder = slice_of(look->body.holder[0] == '\0' ? nullptr : look->body.holder),
                                .limit = look->slots};
     list_locks(core, query, text);
     list_policies(core, query, text);

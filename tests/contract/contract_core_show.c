@@ -12,7 +12,7 @@ struct contract_piece core_piece(struct slice slice)
 
 const char *core_late_name(int late_outcome)
 {
-    return late_outcome == RUN_OUTCOME_NONE ? NULL : run_outcome_name((enum run_outcome)late_outcome);
+    return late_outcome == RUN_OUTCOME_NONE ? nullptr : run_outcome_name((enum run_outcome)late_outcome);
 }
 
 void core_show_grant(const struct grant_view *view, const char *title, struct contract_text *text)

@@ -277,18 +277,18 @@ static const struct contract_run *expired_run(const struct contract_model *model
     for (size_t i = contract_model_runs(model, schedule, &runs); i > 0; i--) {
         const struct contract_run *run = &runs[i - 1];
         if (run->outcome == CONTRACT_EXPIRED && run->body.occurrence[0] != '\0' &&
-            (occurrence == NULL || strcmp(run->body.occurrence, occurrence) == 0)) {
+            (occurrence == nullptr || strcmp(run->body.occurrence, occurrence) == 0)) {
             return run;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Makes the acquire a standby's: a provisional request for the occurrence of an expired run. */
 static void draw_takeover(const struct contract_model *model, struct contract_command *acquire)
 {
-    const struct contract_run *lost = expired_run(model, acquire->name, NULL);
-    if (lost != NULL) {
+    const struct contract_run *lost = expired_run(model, acquire->name, nullptr);
+    if (lost != nullptr) {
         copy_text(acquire->body.occurrence, lost->body.occurrence);
         acquire->body.wants_firing = false;
         acquire->is_provisional = true;
@@ -428,7 +428,7 @@ static const struct contract_run *run_being_taken_over(const struct contract_mod
             return expired_run(model, schedule, runs[i - 1].body.occurrence);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void draw_release(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
@@ -438,8 +438,8 @@ static void draw_release(struct contract_draw *draw, const struct contract_model
                                                     CONTRACT_ABANDONED, CONTRACT_FAILED,    CONTRACT_ENDED};
     struct contract_command *command = &step->command;
     copy_text(command->name, draw_held(draw, model));
-    const struct contract_run *late = percent(draw, 60) ? run_being_taken_over(model, command->name) : NULL;
-    command->token = late != NULL ? late->token : draw_token(draw, model, command->name);
+    const struct contract_run *late = percent(draw, 60) ? run_being_taken_over(model, command->name) : nullptr;
+    command->token = late != nullptr ? late->token : draw_token(draw, model, command->name);
     step->granted_by[0] = step_of(model, granted_by, command->token);
     command->outcome =
         percent(draw, 92) ? outcomes[below(draw, COUNT(outcomes) - (draw->rules < 4))] : CONTRACT_NOTHING;

@@ -12,7 +12,7 @@
 static int64_t period_of(const struct contract_definition *definition)
 {
     if (definition->cron[0] != '\0') {
-        return 60 * strtol(strchr(definition->cron, '/') + 1, NULL, 10);
+        return 60 * strtol(strchr(definition->cron, '/') + 1, nullptr, 10);
     }
     return definition->every_ms < 1000 ? 1 : (int64_t)(definition->every_ms / 1000);
 }
@@ -182,14 +182,14 @@ static void resolve_own(const struct contract_draw *draw, const struct contract_
     const struct contract_definition *declared = &acquire->declaration.definition;
     struct contract_instant instant = contract_instant_read(acquire->body.occurrence);
     bool is_named = acquire->body.occurrence[0] == '\0' && draw->time.wall_is_agreed &&
-                    (acquire->body.wants_firing || (stored != NULL && stored->is_enforced));
+                    (acquire->body.wants_firing || (stored != nullptr && stored->is_enforced));
     int64_t own_s = planned_until(draw, declared, instant.is_valid ? instant.s : now_s(draw));
     if (instant.is_valid ? own_s != instant.s : !is_named) {
         return;
     }
     acquire->facts.own = (struct contract_own_firing){planned_until(draw, declared, own_s - 1), own_s,
                                                       draw_planned_after(draw, declared, own_s)};
-    int64_t start_s = stored != NULL ? planned_until(draw, stored, own_s) : own_s;
+    int64_t start_s = stored != nullptr ? planned_until(draw, stored, own_s) : own_s;
     if (start_s != own_s) {
         acquire->facts.gap = (struct contract_gap){stored->rule, planned_until(draw, stored, start_s - 1), start_s,
                                                    draw_planned_after(draw, stored, own_s)};
@@ -238,7 +238,7 @@ void draw_facts(struct contract_draw *draw, const struct contract_model *model, 
         return;
     }
     if (draw->rules >= 12 && command->facts.declared_rule != 0) {
-        resolve_own(draw, has_timetable ? &timetable.definition : NULL, command);
+        resolve_own(draw, has_timetable ? &timetable.definition : nullptr, command);
     }
     bool keeps = has_timetable && expects_stored(draw, model, command, &timetable.definition);
     struct contract_definition in_force = keeps ? timetable.definition : *declared;

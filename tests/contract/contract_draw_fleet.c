@@ -24,7 +24,7 @@ static const struct contract_agent *draw_agent(struct contract_draw *draw, const
 {
     const struct contract_agent *agents;
     size_t n = contract_model_agents(model, &agents);
-    return n == 0 ? NULL : &agents[below(draw, n)];
+    return n == 0 ? nullptr : &agents[below(draw, n)];
 }
 
 static int compare_ids(const void *a, const void *b)
@@ -64,16 +64,16 @@ static void draw_heartbeat(struct contract_draw *draw, const struct contract_mod
 {
     static const char *const prefixes[] = {"*", "db-*", "web.*", "e*"};
     struct contract_presence *presence = &command->presence;
-    const struct contract_agent *known = percent(draw, 70) ? draw_agent(draw, model) : NULL;
+    const struct contract_agent *known = percent(draw, 70) ? draw_agent(draw, model) : nullptr;
     draw_host(draw, command->name);
     draw_agent_name(draw, presence->agent);
     draw_agent_report(draw, &presence->report);
-    if (known != NULL) {
+    if (known != nullptr) {
         copy_text(command->name, known->host);
         copy_text(presence->agent, known->name);
         presence->report = percent(draw, 85) ? known->report : presence->report;
     }
-    presence->is_short = percent(draw, known != NULL ? 60 : 5);
+    presence->is_short = percent(draw, known != nullptr ? 60 : 5);
     presence->is_stopping = percent(draw, 15);
     if (draw->rules >= 6 && !presence->is_short && percent(draw, 40)) {
         presence->is_displaced = percent(draw, 80);
@@ -96,9 +96,9 @@ static void draw_heartbeat(struct contract_draw *draw, const struct contract_mod
 static void draw_timeout(struct contract_draw *draw, const struct contract_model *model,
                          struct contract_command *command)
 {
-    const struct contract_agent *known = percent(draw, 95) ? draw_agent(draw, model) : NULL;
-    copy_text(command->name, known != NULL ? known->host : "host-0");
-    copy_text(command->presence.agent, known != NULL ? known->name : "main");
+    const struct contract_agent *known = percent(draw, 95) ? draw_agent(draw, model) : nullptr;
+    copy_text(command->name, known != nullptr ? known->host : "host-0");
+    copy_text(command->presence.agent, known != nullptr ? known->name : "main");
     command->presence.forgets = percent(draw, 50);
     if (!command->presence.forgets && percent(draw, 70)) {
         command->presence.last_seen_wall_ms = draw->time.wall_ms - (int64_t)below(draw, 40000);
@@ -120,7 +120,7 @@ static void draw_notifier(struct contract_draw *draw, const struct contract_mode
 {
     struct contract_command *command = &step->command;
     copy_text(command->name, draw_schedule_after_busy(draw, percent(draw, 80) ? 3 : (int)below(draw, 3)));
-    bool is_notifier = contract_model_notifier(model, command->name) != NULL;
+    bool is_notifier = contract_model_notifier(model, command->name) != nullptr;
     if (percent(draw, is_notifier ? 85 : 10)) {
         command->token = draw_token(draw, model, command->name);
         step->granted_by[0] = step_of(model, granted_by, command->token);
@@ -144,7 +144,7 @@ static void draw_canary(struct contract_draw *draw, const struct contract_model 
         draw_host(draw, draw->canary);
     }
     copy_text(command->name, draw_schedule_after_busy(draw, 0));
-    copy_text(command->body.holder, stage < 2 || agent == NULL ? draw->canary : agent->host);
+    copy_text(command->body.holder, stage < 2 || agent == nullptr ? draw->canary : agent->host);
     if (stage == 1) {
         command->kind = CONTRACT_DELETE_TIMETABLE;
         return;

@@ -4,7 +4,7 @@
 
 #include "contract_draw.h"
 
-#define COUNT(array)      (sizeof(array) / sizeof((array)[0]))
+#define COUNT(array)      _Countof(array)
 #define PICK(draw, array) ((array)[below(draw, COUNT(array))])
 
 uint64_t below(struct contract_draw *draw, uint64_t bound);

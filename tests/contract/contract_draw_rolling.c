@@ -33,7 +33,7 @@ static void draw_holder(struct contract_draw *draw, struct contract_command *com
 {
     const char *at = strchr(command->name, '@');
     write_text(command->body.holder, "host-", below(draw, draw->holders));
-    if (at != NULL) {
+    if (at != nullptr) {
         copy_text(command->body.holder, at + 1);
     }
 }
@@ -185,7 +185,7 @@ static void draw_release(struct contract_draw *draw, const struct contract_model
     if (command->outcome == CONTRACT_ABANDONED && percent(draw, 60)) {
         static const char *const reasons[] = {"declined", "skipped", "hosts_busy", "nobody_asked" /* returned */};
         command->report.failure = draw->rules >= 6 ? PICK(draw, reasons) : PICK(draw, DECLINES);
-    } else if (command->report.failure == NULL && percent(draw, 50)) {
+    } else if (command->report.failure == nullptr && percent(draw, 50)) {
         command->outcome = CONTRACT_SUCCEEDED;
     } else if (draw->rules >= 6 && command->outcome == CONTRACT_FAILED && percent(draw, 30)) {
         command->report.failure = "unverified";

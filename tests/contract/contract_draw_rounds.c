@@ -71,7 +71,7 @@ void draw_round_constraints(struct contract_draw *draw, struct contract_command 
 
 void draw_round_request(struct contract_draw *draw, struct contract_command *acquire)
 {
-    if (strchr(acquire->name, '@') == NULL) {
+    if (strchr(acquire->name, '@') == nullptr) {
         return;
     }
     acquire->wait_age = (enum contract_wait_age)below(draw, 3);
@@ -124,7 +124,7 @@ static void draw_put(struct contract_draw *draw, const struct contract_model *mo
 {
     const char *at = strchr(command->name, '@');
     command->kind = CONTRACT_PUT_TIMETABLE;
-    write_text(command->body.holder, "host-", at != NULL ? host_number(command) : below(draw, draw->holders));
+    write_text(command->body.holder, "host-", at != nullptr ? host_number(command) : below(draw, draw->holders));
     draw_declaration(draw, model, command, 0);
     draw_rolling_put(draw, model, command);
 }
@@ -139,11 +139,11 @@ static const struct contract_run *draw_live_grant(struct contract_draw *draw, co
     size_t n = 0;
     for (size_t i = contract_model_schedules(model, ids); i > 0; i--) {
         if (contract_model_holders(model, ids[i - 1], holders) > 0 &&
-            (!runs_both_jobs(draw) || strchr(ids[i - 1], '@') != NULL)) {
+            (!runs_both_jobs(draw) || strchr(ids[i - 1], '@') != nullptr)) {
             grants[n++] = holders[0];
         }
     }
-    return n < (runs_both_jobs(draw) ? 2 : 1) ? NULL : grants[below(draw, n)];
+    return n < (runs_both_jobs(draw) ? 2 : 1) ? nullptr : grants[below(draw, n)];
 }
 
 /* Advances a live grant: draws a renewal with a new phase, a successful release, or a resume of its holder. */
@@ -152,7 +152,7 @@ static void draw_progress(struct contract_draw *draw, const struct contract_mode
 {
     struct contract_command *command = &step->command;
     const struct contract_run *run = draw_live_grant(draw, model);
-    if (run == NULL) {
+    if (run == nullptr) {
         draw_turn(draw, model, command);
         return;
     }

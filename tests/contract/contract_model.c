@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-_Noreturn void model_fail(const char *condition)
+[[noreturn]] void model_fail(const char *condition)
 {
     (void)fprintf(stderr, "the model is wrong: %s\n", condition);
     abort();
@@ -13,7 +13,7 @@ _Noreturn void model_fail(const char *condition)
 struct contract_model *contract_model_open(uint64_t (*rule_of)(const struct contract_definition *))
 {
     struct contract_model *model = calloc(1, sizeof *model);
-    REQUIRE(model != NULL);
+    REQUIRE(model != nullptr);
     model->next_token = 1;
     model->rules = CONTRACT_RULES;
     model->rule_of = rule_of;
@@ -23,7 +23,7 @@ struct contract_model *contract_model_open(uint64_t (*rule_of)(const struct cont
 struct contract_model *contract_model_copy(const struct contract_model *model)
 {
     struct contract_model *copy = malloc(sizeof *copy);
-    REQUIRE(copy != NULL);
+    REQUIRE(copy != nullptr);
     *copy = *model;
     return copy;
 }
@@ -73,15 +73,15 @@ struct contract_schedule *model_schedule(struct contract_model *model, const cha
             return &model->schedules[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct contract_schedule *model_schedule_make(struct contract_model *model, const char *id)
 {
     struct contract_schedule *schedule = model_schedule(model, id);
-    if (schedule == NULL) {
+    if (schedule == nullptr) {
         schedule = model_schedule(model, "");
-        REQUIRE(schedule != NULL);
+        REQUIRE(schedule != nullptr);
         memset(schedule, 0, sizeof *schedule);
         model_text(schedule->id, id);
     }
@@ -90,23 +90,23 @@ struct contract_schedule *model_schedule_make(struct contract_model *model, cons
 
 struct contract_run *model_run(struct contract_schedule *schedule, uint64_t token)
 {
-    for (size_t i = 0; schedule != NULL && i < schedule->n_runs; i++) {
+    for (size_t i = 0; schedule != nullptr && i < schedule->n_runs; i++) {
         if (schedule->runs[i].token == token) {
             return &schedule->runs[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct contract_run *model_endless_run(struct contract_schedule *schedule, const char *holder)
 {
-    for (size_t i = 0; schedule != NULL && i < schedule->n_runs; i++) {
+    for (size_t i = 0; schedule != nullptr && i < schedule->n_runs; i++) {
         struct contract_run *run = &schedule->runs[i];
         if (run->has_slot && run->body.is_endless && model_text_equal(run->body.holder, holder)) {
             return run;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool model_is_same_occurrence(const char *a, const char *b)
@@ -122,7 +122,7 @@ bool model_is_same_occurrence(const char *a, const char *b)
 struct contract_occurrence *model_occurrence(struct contract_schedule *schedule, const char *text)
 {
     struct contract_instant instant = contract_instant_read(text);
-    for (size_t i = 0; schedule != NULL && i < schedule->n_occurrences; i++) {
+    for (size_t i = 0; schedule != nullptr && i < schedule->n_occurrences; i++) {
         struct contract_occurrence *occurrence = &schedule->occurrences[i];
         bool is_same = instant.is_valid && occurrence->instant.is_valid
                            ? contract_instant_compare(instant, occurrence->instant) == 0
@@ -131,13 +131,13 @@ struct contract_occurrence *model_occurrence(struct contract_schedule *schedule,
             return occurrence;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct contract_occurrence *model_remember(struct contract_schedule *schedule, const char *text)
 {
     struct contract_occurrence *occurrence = model_occurrence(schedule, text);
-    if (occurrence == NULL) {
+    if (occurrence == nullptr) {
         REQUIRE(schedule->n_occurrences < MODEL_OCCURRENCES);
         occurrence = &schedule->occurrences[schedule->n_occurrences++];
         *occurrence = (struct contract_occurrence){.instant = contract_instant_read(text)};
@@ -153,7 +153,7 @@ struct contract_group *model_group(struct contract_model *model, const char *nam
             return &model->groups[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 size_t model_live(const struct contract_schedule *schedule)
@@ -207,14 +207,14 @@ static uint64_t freeze_end_ms(const struct contract_model *model, const struct c
 
 static const struct contract_freeze *freeze_over(const struct contract_model *model, const char *schedule)
 {
-    const struct contract_freeze *last = NULL;
+    const struct contract_freeze *last = nullptr;
     for (int i = 0; i < CONTRACT_FREEZES; i++) {
         const struct contract_freeze *freeze = &model->freezes[i];
         if (freeze->scope[0] == '\0' || !is_in_scope(freeze->scope, schedule)) {
             continue;
         }
         uint64_t end_ms = freeze_end_ms(model, freeze);
-        bool is_later = last == NULL || end_ms > freeze_end_ms(model, last) ||
+        bool is_later = last == nullptr || end_ms > freeze_end_ms(model, last) ||
                         (end_ms == freeze_end_ms(model, last) && is_wider(freeze->scope, last->scope));
         last = is_later ? freeze : last;
     }
@@ -224,7 +224,7 @@ static const struct contract_freeze *freeze_over(const struct contract_model *mo
 const struct contract_freeze *model_freeze_of(const struct contract_model *model, const char *schedule)
 {
     const struct contract_freeze *own = freeze_over(model, schedule);
-    return own != NULL ? own : freeze_over(model, model_job_of(model, schedule));
+    return own != nullptr ? own : freeze_over(model, model_job_of(model, schedule));
 }
 
 bool model_has_host_pause(const struct contract_model *model, const struct contract_schedule *member)
@@ -241,7 +241,7 @@ bool model_has_host_pause(const struct contract_model *model, const struct contr
 
 bool model_firing_is_host_paused(const struct contract_firing *firing)
 {
-    return firing->has_host_pause && firing->reason != NULL && model_text_equal(firing->reason, "frozen");
+    return firing->has_host_pause && firing->reason != nullptr && model_text_equal(firing->reason, "frozen");
 }
 
 /* ---- events ---- */
@@ -299,7 +299,7 @@ void model_give_back(struct contract_model *model, struct contract_schedule *sch
                      struct contract_occurrence *occurrence)
 {
     const struct contract_run *newest = model_run(schedule, occurrence->run_token);
-    bool has_run = occurrence->has_succeeded || (newest != NULL && model_run_counts(newest));
+    bool has_run = occurrence->has_succeeded || (newest != nullptr && model_run_counts(newest));
     if (occurrence->attempts > (has_run ? 1u : 0u)) {
         occurrence->attempts--;
         model->counts.given_back++;
@@ -338,8 +338,8 @@ bool model_run_counts(const struct contract_run *run)
 uint32_t model_attempts_allowed(const struct contract_model *model, const struct contract_schedule *schedule)
 {
     const struct contract_policy *policy = model_policy_of(model, schedule);
-    uint32_t by_policy = policy != NULL ? policy->max_attempts : 1;
-    if (schedule == NULL || !schedule->has_timetable) {
+    uint32_t by_policy = policy != nullptr ? policy->max_attempts : 1;
+    if (schedule == nullptr || !schedule->has_timetable) {
         return by_policy;
     }
     const struct contract_definition *definition = &schedule->timetable.definition;
@@ -373,7 +373,7 @@ static void forget_run(struct contract_schedule *schedule, uint64_t token)
 bool model_runs_now(struct contract_schedule *schedule, const struct contract_occurrence *occurrence)
 {
     const struct contract_run *run = model_run(schedule, occurrence->run_token);
-    return run != NULL && run->has_slot;
+    return run != nullptr && run->has_slot;
 }
 
 static bool is_future(const struct contract_model *model, struct contract_instant instant)
@@ -399,7 +399,7 @@ bool model_is_below_floor(const struct contract_model *model, struct contract_sc
 {
     struct contract_instant instant = contract_instant_read(text);
     return instant.is_valid && model_floor_reaches(model, schedule, instant) &&
-           model_occurrence(schedule, text) == NULL;
+           model_occurrence(schedule, text) == nullptr;
 }
 
 /* The parts of the occurrence memory, each with its own limit. Before feature version 4, all occurrences are in
@@ -424,28 +424,28 @@ static void remove_occurrence(struct contract_schedule *schedule, struct contrac
  * entry. */
 static void forget_occurrence(struct contract_model *model, struct contract_schedule *schedule, enum memory memory)
 {
-    struct contract_occurrence *oldest = NULL;
-    struct contract_occurrence *earliest = NULL;
+    struct contract_occurrence *oldest = nullptr;
+    struct contract_occurrence *earliest = nullptr;
     for (size_t i = 0; i < schedule->n_occurrences; i++) {
         struct contract_occurrence *occurrence = &schedule->occurrences[i];
         if (memory_of(model, occurrence) != memory || model_runs_now(schedule, occurrence)) {
             continue;
         }
-        oldest = oldest == NULL ? occurrence : oldest;
+        oldest = oldest == nullptr ? occurrence : oldest;
         if (memory == MEMORY_PAST && occurrence->instant.is_valid &&
-            (earliest == NULL || contract_instant_compare(occurrence->instant, earliest->instant) < 0)) {
+            (earliest == nullptr || contract_instant_compare(occurrence->instant, earliest->instant) < 0)) {
             earliest = occurrence;
         }
     }
-    REQUIRE(oldest != NULL);
-    if (earliest != NULL &&
+    REQUIRE(oldest != nullptr);
+    if (earliest != nullptr &&
         (!has_floor(model, schedule) || contract_instant_compare(earliest->instant, schedule->floor) > 0)) {
         schedule->floor = earliest->instant;
     }
-    model->counts.floors_raised += earliest != NULL;
+    model->counts.floors_raised += earliest != nullptr;
     model->counts.futures_forgotten += memory == MEMORY_FUTURE;
-    model->counts.strings_forgotten += earliest == NULL && memory != MEMORY_FUTURE;
-    remove_occurrence(schedule, earliest != NULL ? earliest : oldest);
+    model->counts.strings_forgotten += earliest == nullptr && memory != MEMORY_FUTURE;
+    remove_occurrence(schedule, earliest != nullptr ? earliest : oldest);
 }
 
 /* Whether this part of the memory is over its limit. Running occurrences that are not among the newest
@@ -468,7 +468,7 @@ void model_clear_occurrences(struct contract_model *model, const struct contract
                              struct contract_answer *answer)
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
-    if (schedule == NULL) {
+    if (schedule == nullptr) {
         answer->code = "not_found";
         return;
     }
@@ -507,11 +507,11 @@ void model_trim(struct contract_model *model, struct contract_schedule *schedule
 /* The grant that ends next: by its deadline, then its token. */
 static struct contract_run *next_to_end(struct contract_model *model, struct contract_schedule **schedule)
 {
-    struct contract_run *next = NULL;
+    struct contract_run *next = nullptr;
     for (int i = 0; i < CONTRACT_SCHEDULES; i++) {
         for (size_t j = 0; j < model->schedules[i].n_runs; j++) {
             struct contract_run *run = &model->schedules[i].runs[j];
-            bool is_next = next == NULL || run->deadline_ms < next->deadline_ms ||
+            bool is_next = next == nullptr || run->deadline_ms < next->deadline_ms ||
                            (run->deadline_ms == next->deadline_ms && run->token < next->token);
             if (run->has_slot && is_next) {
                 next = run;
@@ -524,9 +524,9 @@ static struct contract_run *next_to_end(struct contract_model *model, struct con
 
 static void expire(struct contract_model *model)
 {
-    struct contract_schedule *schedule = NULL;
+    struct contract_schedule *schedule = nullptr;
     struct contract_run *run;
-    while ((run = next_to_end(model, &schedule)) != NULL && run->deadline_ms <= model->now_ms) {
+    while ((run = next_to_end(model, &schedule)) != nullptr && run->deadline_ms <= model->now_ms) {
         bool lapses = run->outcome == CONTRACT_RUNNING && run->is_unconfirmed;
         bool is_planned =
             run->outcome == CONTRACT_RUNNING && run->body.lets_expire && !model_is_in_rolling_job(model, schedule->id);
@@ -536,7 +536,7 @@ static void expire(struct contract_model *model)
             model_expire_as_planned(model, schedule, run);
         } else if (run->outcome == CONTRACT_RUNNING) {
             model_end(model, run, CONTRACT_EXPIRED);
-            run->report.failure = run->has_reboot ? "unverified" : NULL;
+            run->report.failure = run->has_reboot ? "unverified" : nullptr;
             model->counts.reboots_expired += run->has_reboot;
         }
         model_free_slot(model, schedule, run);
@@ -569,10 +569,10 @@ static bool ends_before(const struct contract_model *model, const struct contrac
 
 struct contract_freeze *model_next_over(const struct contract_model *model, struct contract_freeze *freezes, size_t n)
 {
-    struct contract_freeze *next = NULL;
+    struct contract_freeze *next = nullptr;
     for (struct contract_freeze *freeze = freezes; freeze < freezes + n; freeze++) {
         bool is_over = freeze->ttl_ms != 0 && contract_model_time_left_ms(model, freeze) == 0;
-        if (is_over && (next == NULL || ends_before(model, freeze, next))) {
+        if (is_over && (next == nullptr || ends_before(model, freeze, next))) {
             next = freeze;
         }
     }
@@ -582,7 +582,7 @@ struct contract_freeze *model_next_over(const struct contract_model *model, stru
 static void thaw(struct contract_model *model)
 {
     struct contract_freeze *freeze;
-    while ((freeze = model_next_over(model, model->freezes, CONTRACT_FREEZES)) != NULL) {
+    while ((freeze = model_next_over(model, model->freezes, CONTRACT_FREEZES)) != nullptr) {
         model_tell(model, CONTRACT_EVENT_FREEZE, freeze->scope)->is_gone = true;
         memset(freeze, 0, sizeof *freeze);
         model->counts.thawed++;

@@ -25,7 +25,7 @@ struct contract_policy model_policy_in_force(const struct contract_model *model,
                                              const struct contract_schedule *schedule)
 {
     const struct contract_policy *policy = model_policy_of(model, schedule);
-    if (policy != NULL) {
+    if (policy != nullptr) {
         return *policy;
     }
     return (struct contract_policy){.margin_ms = model_is_notifier(model, schedule) ? 0 : DEFAULT_MARGIN_MS,
@@ -48,7 +48,7 @@ static bool is_same_body(const struct contract_run *run, const struct contract_b
 static bool answer_repeat(struct contract_schedule *schedule, const struct contract_command *command,
                           struct contract_answer *answer)
 {
-    for (size_t i = schedule == NULL ? 0 : schedule->n_runs; i > 0; i--) {
+    for (size_t i = schedule == nullptr ? 0 : schedule->n_runs; i > 0; i--) {
         const struct contract_run *run = &schedule->runs[i - 1];
         bool has_lapsed = run->is_unconfirmed && !run->has_slot;
         if (!model_text_equal(run->key, command->key)) {
@@ -79,18 +79,18 @@ static const char *refuse_frozen(const struct contract_model *model, const struc
                                  unsigned stopped_by, struct contract_answer *answer)
 {
     if (model_is_notifier(model, model_schedule((struct contract_model *)model, command->name))) {
-        return NULL;
+        return nullptr;
     }
     const struct contract_freeze *freeze =
-        (stopped_by & BY_FREEZES) != 0 ? model_freeze_of(model, command->name) : NULL;
-    if (freeze == NULL && (stopped_by & BY_DRAINS) != 0) {
+        (stopped_by & BY_FREEZES) != 0 ? model_freeze_of(model, command->name) : nullptr;
+    if (freeze == nullptr && (stopped_by & BY_DRAINS) != 0) {
         freeze = model_drain(model, command->body.holder);
     }
-    answer->has_freeze = freeze != NULL;
-    if (freeze != NULL) {
+    answer->has_freeze = freeze != nullptr;
+    if (freeze != nullptr) {
         answer->freeze = *freeze;
     }
-    return freeze != NULL ? "frozen" : NULL;
+    return freeze != nullptr ? "frozen" : nullptr;
 }
 
 /* A holder that already has an endless grant gets it again, with any idempotency key, unless the lock is frozen.
@@ -99,11 +99,11 @@ static const char *answer_endless(const struct contract_model *model, struct con
                                   const struct contract_command *command, struct contract_answer *answer)
 {
     const struct contract_run *run =
-        command->body.is_endless ? model_endless_run(schedule, command->body.holder) : NULL;
-    if (run == NULL) {
-        return NULL;
+        command->body.is_endless ? model_endless_run(schedule, command->body.holder) : nullptr;
+    if (run == nullptr) {
+        return nullptr;
     }
-    if (refuse_frozen(model, command, BY_FREEZES, answer) != NULL) {
+    if (refuse_frozen(model, command, BY_FREEZES, answer) != nullptr) {
         return "frozen";
     }
     answer->repeated = true;
@@ -123,7 +123,7 @@ static const char *refuse_ttl(const struct contract_model *model, const struct c
                               struct terms *terms, struct contract_answer *answer)
 {
     if (body->is_endless && !is_limited) {
-        return NULL;
+        return nullptr;
     }
     terms->estimate_ms = terms->policy.estimate_ms;
     if (body->has_estimate && body->estimate_ms > terms->estimate_ms && !is_limited) {
@@ -151,7 +151,7 @@ static const char *refuse_ttl(const struct contract_model *model, const struct c
         answer->maximum_ms = terms->policy.max_ttl_ms;
         return "ttl_too_long";
     }
-    return NULL;
+    return nullptr;
 }
 
 static const char *refuse_held(struct contract_model *model, const char *schedule, struct contract_answer *answer)
@@ -186,34 +186,34 @@ static const char *refuse_shared_run(struct contract_model *model, struct contra
             return refuse_held(model, schedule->id, answer);
         }
         const struct contract_run *run = model_run(schedule, at->token);
-        if (run != NULL) {
+        if (run != nullptr) {
             answer->has_run = true;
             answer->run = *run;
         }
         return "occurrence_done";
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Returns why the occurrence can't have another attempt now, or NULL if it can. */
 static const char *refuse_remembered(struct contract_model *model, struct contract_schedule *schedule, const char *text,
                                      struct contract_answer *answer)
 {
-    if (schedule == NULL || text[0] == '\0') {
-        return NULL;
+    if (schedule == nullptr || text[0] == '\0') {
+        return nullptr;
     }
     struct contract_occurrence *occurrence = model_occurrence(schedule, text);
-    bool is_decided = occurrence != NULL && (occurrence->has_succeeded || model_runs_now(schedule, occurrence));
-    const char *shared = is_decided ? NULL : refuse_shared_run(model, schedule, text, answer);
-    if (shared != NULL) {
+    bool is_decided = occurrence != nullptr && (occurrence->has_succeeded || model_runs_now(schedule, occurrence));
+    const char *shared = is_decided ? nullptr : refuse_shared_run(model, schedule, text, answer);
+    if (shared != nullptr) {
         return shared;
     }
-    if (occurrence == NULL && !model_is_below_floor(model, schedule, text)) {
-        return NULL;
+    if (occurrence == nullptr && !model_is_below_floor(model, schedule, text)) {
+        return nullptr;
     }
-    if (occurrence == NULL || occurrence->has_succeeded) {
-        answer->notes.is_below_floor = occurrence == NULL && model->rules >= 4;
-        show_run(schedule, text, occurrence != NULL && model->rules >= 4, answer);
+    if (occurrence == nullptr || occurrence->has_succeeded) {
+        answer->notes.is_below_floor = occurrence == nullptr && model->rules >= 4;
+        show_run(schedule, text, occurrence != nullptr && model->rules >= 4, answer);
         return "occurrence_done";
     }
     if (model_runs_now(schedule, occurrence)) {
@@ -225,14 +225,14 @@ static const char *refuse_remembered(struct contract_model *model, struct contra
         answer->has_run = answer->has_run && (!occurrence->is_stopped || answer->run.token == occurrence->run_token);
         return "attempts_exhausted";
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Whether the leader's facts are for the occurrence `text`, and were computed from the timetable in force. */
 static bool is_resolved(const struct contract_schedule *schedule, const struct contract_facts *facts, const char *text)
 {
     struct contract_instant instant = contract_instant_read(text);
-    return schedule != NULL && schedule->has_timetable && facts->rule == schedule->timetable.definition.rule &&
+    return schedule != nullptr && schedule->has_timetable && facts->rule == schedule->timetable.definition.rule &&
            instant.is_valid && instant.s == facts->instant_s;
 }
 
@@ -242,16 +242,16 @@ static const char *refuse_occurrence(struct contract_model *model, struct contra
                                      struct contract_answer *answer)
 {
     const char *refusal = refuse_remembered(model, schedule, text, answer);
-    if (refusal != NULL || schedule == NULL || text[0] == '\0') {
+    if (refusal != nullptr || schedule == nullptr || text[0] == '\0') {
         return refusal;
     }
     const struct contract_firing *known = model_ledger_find(schedule, text);
     const struct contract_firing planned = model_ledger_planned(schedule, facts->instant_s, facts->next_s);
     bool is_planned = is_resolved(schedule, facts, text) && facts->is_planned && contract_instant_read(text).ns == 0;
-    if (known != NULL ? !model_is_in_doubt(model, known) : !is_planned || !model_is_in_doubt(model, &planned)) {
-        return NULL;
+    if (known != nullptr ? !model_is_in_doubt(model, known) : !is_planned || !model_is_in_doubt(model, &planned)) {
+        return nullptr;
     }
-    if (model_occurrence(schedule, text) != NULL) {
+    if (model_occurrence(schedule, text) != nullptr) {
         show_run(schedule, text, false, answer);
     }
     answer->notes.is_in_doubt = true;
@@ -268,7 +268,7 @@ static const struct contract_firing *oldest_open_trigger(const struct contract_m
             return firing;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Picks the firing for an acquire that leaves the choice to the service. Returns the code of a refusal, or NULL if
@@ -278,7 +278,7 @@ static const char *name_firing(struct contract_model *model, struct contract_sch
                                struct contract_answer *answer)
 {
     const struct contract_facts *facts = &command->facts;
-    if (schedule == NULL || !schedule->has_timetable) {
+    if (schedule == nullptr || !schedule->has_timetable) {
         return "no_timetable";
     }
     const struct contract_timetable *timetable = &schedule->timetable;
@@ -293,20 +293,20 @@ static const char *name_firing(struct contract_model *model, struct contract_sch
     if (terms->is_outdated && facts->stray_s != 0) {
         const struct contract_firing *own = model_ledger_granted(schedule, facts->stray_s);
         refusal = "timetable_outdated";
-        if (own != NULL && model->wall_ms < own->window_end_ms) {
+        if (own != nullptr && model->wall_ms < own->window_end_ms) {
             contract_firing_name(own, terms->occurrence);
             refusal = refuse_occurrence(model, schedule, &command->facts, terms->occurrence, answer);
         }
     } else if (facts->is_planned && model->wall_ms < planned.window_end_ms && !is_before_change) {
         const struct contract_firing *granted = model_ledger_superseding(schedule, facts, true);
-        terms->is_elsewhere = granted != NULL;
-        contract_firing_name(granted != NULL ? granted : &planned, terms->occurrence);
+        terms->is_elsewhere = granted != nullptr;
+        contract_firing_name(granted != nullptr ? granted : &planned, terms->occurrence);
         refusal = refuse_occurrence(model, schedule, &command->facts, terms->occurrence, answer);
     } else {
         answer->notes.next_s = facts->next_s;
     }
     const struct contract_firing *trigger = oldest_open_trigger(model, schedule, command->knows_reruns);
-    if (trigger == NULL || refusal == NULL || model_text_equal(refusal, "lock_held")) {
+    if (trigger == nullptr || refusal == nullptr || model_text_equal(refusal, "lock_held")) {
         return refusal;
     }
     answer->has_run = false;
@@ -339,8 +339,8 @@ static uint64_t left_of(const struct contract_model *model, uint64_t duration_ms
  * was cleared. */
 static uint64_t retry_delay_of(struct contract_schedule *schedule, const char *text)
 {
-    const struct contract_occurrence *occurrence = text[0] == '\0' ? NULL : model_occurrence(schedule, text);
-    bool is_retry = occurrence != NULL && occurrence->attempts > 0;
+    const struct contract_occurrence *occurrence = text[0] == '\0' ? nullptr : model_occurrence(schedule, text);
+    bool is_retry = occurrence != nullptr && occurrence->attempts > 0;
     return schedule->has_timetable && is_retry ? schedule->timetable.definition.retry_delay_ms : 0;
 }
 
@@ -370,7 +370,7 @@ static bool must_cool_down(const struct contract_model *model, struct contract_s
 static bool is_held(const struct contract_model *model, const struct contract_schedule *schedule,
                     const struct contract_command *command)
 {
-    return schedule != NULL &&
+    return schedule != nullptr &&
            (holds_a_slot(schedule, command) ||
             model_live(schedule) >= contract_model_own_slots(model, schedule->id, command->may_overlap));
 }
@@ -384,8 +384,8 @@ static bool is_overlap_skip(struct contract_model *model, const struct terms *te
         return false;
     }
     const struct contract_occurrence *occurrence = model_occurrence(schedule, terms->occurrence);
-    return model_trigger_named(schedule, terms->occurrence) == NULL &&
-           (occurrence == NULL || occurrence->attempts == 0);
+    return model_trigger_named(schedule, terms->occurrence) == nullptr &&
+           (occurrence == nullptr || occurrence->attempts == 0);
 }
 
 /* The checks that don't apply to a host that declines the firing as `skipped`. */
@@ -395,18 +395,18 @@ static const char *refuse_unless_skipped(struct contract_model *model, struct te
     struct model_turn *turn = &terms->turn;
     const char *holder = turn->command->body.holder;
     const char *refusal = model_refuse_report(model, turn, answer);
-    terms->is_overlap_skip = refusal == NULL && is_overlap_skip(model, terms);
+    terms->is_overlap_skip = refusal == nullptr && is_overlap_skip(model, terms);
     if (terms->is_overlap_skip) {
         return refuse_held(model, turn->command->name, answer);
     }
-    if (refusal == NULL && model_is_rebooting(model, holder) &&
+    if (refusal == nullptr && model_is_rebooting(model, holder) &&
         !model_is_notifier(model, model_schedule(model, turn->command->name))) {
         refusal = model_block(answer, (struct model_obstacle){"reboot", turn->in_force.job, holder});
     }
-    if (refusal == NULL) {
+    if (refusal == nullptr) {
         refusal = model_refuse_halted(model, turn, answer);
     }
-    return refusal != NULL || turn->is_retry ? refusal : model_refuse_for_parents(model, turn, answer);
+    return refusal != nullptr || turn->is_retry ? refusal : model_refuse_for_parents(model, turn, answer);
 }
 
 /* Checks all obstacles other than slots, such as freezes, drains, halts and parents. Returns a refusal or NULL. */
@@ -416,16 +416,16 @@ static const char *refuse_blocked(struct contract_model *model, struct contract_
 {
     const struct contract_firing *trigger = model_trigger_named(schedule, terms->occurrence);
     const char *job = model_job_of(model, command->name);
-    if (trigger != NULL && trigger->rerun_of_s != 0 && !command->knows_reruns) {
+    if (trigger != nullptr && trigger->rerun_of_s != 0 && !command->knows_reruns) {
         return model_block(answer, (struct model_obstacle){"rerun", job, command->body.holder});
     }
-    bool is_forced = trigger != NULL && trigger->is_forced && !model_firing_is_closed(trigger);
-    bool skips = command->decline != NULL && model_text_equal(command->decline, "skipped");
+    bool is_forced = trigger != nullptr && trigger->is_forced && !model_firing_is_closed(trigger);
+    bool skips = command->decline != nullptr && model_text_equal(command->decline, "skipped");
     const char *refusal = refuse_frozen(model, command, is_forced ? BY_DRAINS : BY_FREEZES | BY_DRAINS, answer);
-    if (refusal == NULL && !skips) {
+    if (refusal == nullptr && !skips) {
         refusal = refuse_unless_skipped(model, terms, answer);
     }
-    if (refusal == NULL && command->decline != NULL) {
+    if (refusal == nullptr && command->decline != nullptr) {
         refusal = model_block(answer, (struct model_obstacle){"declined", job, command->body.holder});
     }
     return refusal;
@@ -439,17 +439,17 @@ static const char *refuse_slot(struct contract_model *model, struct contract_sch
     if (is_held(model, schedule, command)) {
         return refuse_held(model, schedule->id, answer);
     }
-    if (schedule != NULL && must_cool_down(model, schedule, terms, answer)) {
+    if (schedule != nullptr && must_cool_down(model, schedule, terms, answer)) {
         return "cooling_down";
     }
     const char *refusal = model_refuse_stage(model, &terms->turn, answer);
-    if (refusal == NULL) {
+    if (refusal == nullptr) {
         refusal = model_refuse_slots(model, &terms->turn, answer);
     }
-    if (refusal == NULL) {
+    if (refusal == nullptr) {
         refusal = model_refuse_order(model, &terms->turn, answer);
     }
-    return refusal != NULL ? refusal : model_refuse_rollout(model, &terms->turn, answer);
+    return refusal != nullptr ? refusal : model_refuse_rollout(model, &terms->turn, answer);
 }
 
 static uint32_t begin_attempt(struct contract_schedule *schedule, const char *text, uint64_t token)
@@ -467,7 +467,7 @@ static struct contract_firing *twin_of(struct contract_schedule *schedule, const
 {
     return is_resolved(schedule, facts, text) && contract_instant_read(text).ns == 0
                ? model_ledger_twin(schedule, facts)
-               : NULL;
+               : nullptr;
 }
 
 static bool is_ahead(const char *text, int64_t wall_ms)
@@ -485,7 +485,7 @@ static void note_occurrence(struct contract_model *model, const struct contract_
         return;
     }
     const struct contract_firing *trigger = model_trigger_named(schedule, text);
-    if (model->rules >= 5 && trigger != NULL && model_text_equal(code, "done")) {
+    if (model->rules >= 5 && trigger != nullptr && model_text_equal(code, "done")) {
         notes->is_rerun = trigger->rerun_of_s != 0;
         notes->planned_s = notes->is_rerun ? trigger->rerun_of_s : trigger->planned_s;
     }
@@ -495,8 +495,8 @@ static void note_occurrence(struct contract_model *model, const struct contract_
     notes->has_attempts_left =
         model_text_equal(code, "done") || model_text_equal(code, "lock_held") || model_text_equal(code, "cooling_down");
     const struct contract_occurrence *occurrence = model_occurrence(schedule, text);
-    uint32_t attempts = occurrence == NULL ? 0 : occurrence->attempts;
-    if (notes->has_attempts_left && (occurrence == NULL || !occurrence->is_stopped) &&
+    uint32_t attempts = occurrence == nullptr ? 0 : occurrence->attempts;
+    if (notes->has_attempts_left && (occurrence == nullptr || !occurrence->is_stopped) &&
         attempts < model_attempts_allowed(model, schedule)) {
         notes->attempts_left = model_attempts_allowed(model, schedule) - attempts;
     }
@@ -514,7 +514,7 @@ static void take_from_range(const struct contract_model *model, struct contract_
         rest.first_s = facts->next_s;
     }
     bool is_range = model_firing_is_range(&rest);
-    if (--rest.count > 0 && (is_range || model_ledger_at(schedule, rest.planned_s) == NULL)) {
+    if (--rest.count > 0 && (is_range || model_ledger_at(schedule, rest.planned_s) == nullptr)) {
         rest.count = is_range ? rest.count : 1;
         (void)model_ledger_add(schedule, &rest);
     }
@@ -524,21 +524,21 @@ static void record_grant(struct contract_model *model, struct contract_schedule 
                          const struct contract_facts *facts, const char *text, const struct contract_notes *notes)
 {
     schedule->timetable.idle_since_s = 0;
-    if (model_ledger_find(schedule, text) == NULL && is_resolved(schedule, facts, text) &&
+    if (model_ledger_find(schedule, text) == nullptr && is_resolved(schedule, facts, text) &&
         contract_instant_read(text).ns == 0) {
         struct contract_firing firing = model_ledger_planned(schedule, facts->instant_s, facts->next_s);
         struct contract_firing *range =
-            notes->is_unplanned ? NULL : model_ledger_range_around(schedule, firing.planned_s);
-        struct contract_firing *twin = notes->is_unplanned ? NULL : twin_of(schedule, facts, text);
+            notes->is_unplanned ? nullptr : model_ledger_range_around(schedule, firing.planned_s);
+        struct contract_firing *twin = notes->is_unplanned ? nullptr : twin_of(schedule, facts, text);
         firing.local_s = facts->local_s;
         firing.is_ahead = notes->is_ahead;
         firing.is_unplanned = notes->is_unplanned;
-        if (range != NULL) {
+        if (range != nullptr) {
             firing.state = "missed";
             firing.reason = range->reason;
             firing.has_host_pause = range->has_host_pause;
             take_from_range(model, schedule, range, facts);
-        } else if (twin != NULL && !model_firing_is_granted(twin)) {
+        } else if (twin != nullptr && !model_firing_is_granted(twin)) {
             firing.state = twin->state;
             firing.reason = twin->reason;
             firing.has_host_pause = twin->has_host_pause;
@@ -556,13 +556,13 @@ static struct contract_firing *refused_firing(struct contract_model *model, stru
                                               const struct contract_notes *notes)
 {
     struct contract_firing *known = model_ledger_find(schedule, text);
-    known = known != NULL ? known : twin_of(schedule, facts, text);
-    if (known != NULL || !is_resolved(schedule, facts, text) || notes->is_unplanned || notes->is_ahead) {
+    known = known != nullptr ? known : twin_of(schedule, facts, text);
+    if (known != nullptr || !is_resolved(schedule, facts, text) || notes->is_unplanned || notes->is_ahead) {
         return known;
     }
     struct contract_firing firing = model_ledger_planned(schedule, facts->instant_s, facts->next_s);
     firing.local_s = facts->local_s;
-    bool opens = model_ledger_range_around(schedule, firing.planned_s) == NULL &&
+    bool opens = model_ledger_range_around(schedule, firing.planned_s) == nullptr &&
                  !model_ledger_is_over(model, schedule, &firing) &&
                  model_ledger_count_open(schedule) < MODEL_OPEN_FIRINGS;
     if (opens) {
@@ -610,7 +610,7 @@ static const char *reason_of_obstacle(const struct contract_model *model, const 
     if (turn->hold == HOLD_STAGE || turn->hold == HOLD_FAULT) {
         return "stage";
     }
-    return model_text_equal(obstacle, "rerun") || model_text_equal(obstacle, "stage_report") ? NULL : "group_full";
+    return model_text_equal(obstacle, "rerun") || model_text_equal(obstacle, "stage_report") ? nullptr : "group_full";
 }
 
 /* Like reason_of_obstacle, for a refusal that is identified by its code. */
@@ -622,11 +622,11 @@ static const char *reason_of_code(const struct contract_answer *answer, char mes
     if (answer->has_freeze && answer->freeze.is_drain) {
         return "drained";
     }
-    if (answer->field != NULL && model_text_equal(answer->field, "group")) {
+    if (answer->field != nullptr && model_text_equal(answer->field, "group")) {
         model_text(message, "the policy and the job name different groups");
         return "group_full";
     }
-    return strstr("frozen group_full cooling_down", answer->code) != NULL ? answer->code : NULL;
+    return strstr("frozen group_full cooling_down", answer->code) != nullptr ? answer->code : nullptr;
 }
 
 static bool replaces(const struct contract_model *model, const struct contract_schedule *schedule, const char *reason,
@@ -636,16 +636,16 @@ static bool replaces(const struct contract_model *model, const struct contract_s
         (model->rules >= 7 && model_text_equal(firing->reason, "rebooting"))) {
         return !model_text_equal(firing->reason, reason);
     }
-    if (model_text_equal(reason, "skipped") && notes->blocked_by == NULL) {
+    if (model_text_equal(reason, "skipped") && notes->blocked_by == nullptr) {
         /* Skipped because an earlier run holds the lock. */
-        return strstr("skipped could_not_start declined", firing->reason) == NULL;
+        return strstr("skipped could_not_start declined", firing->reason) == nullptr;
     }
     if (model_text_equal(reason, "drained") || model_text_equal(reason, "skipped")) {
-        bool is_inherited = notes->blocked_by != NULL && model_text_equal(notes->blocked_by, "parent_skipped");
+        bool is_inherited = notes->blocked_by != nullptr && model_text_equal(notes->blocked_by, "parent_skipped");
         return model_text_equal(firing->reason, "nobody_asked") ||
                (is_inherited && model_text_equal(firing->reason, "dependency"));
     }
-    bool is_of_one_host = strstr("declined hosts_busy rebooting", reason) != NULL;
+    bool is_of_one_host = strstr("declined hosts_busy rebooting", reason) != nullptr;
     return !model_text_equal(firing->reason, reason) &&
            !(is_of_one_host && model_text_equal(firing->reason, "could_not_start"));
 }
@@ -686,8 +686,8 @@ static bool drain_outlasts_pause(struct contract_model *model, const struct cont
         return false;
     }
     struct contract_answer undrained = {0};
-    return terms->turn.is_retry || model_refuse_for_parents(model, &terms->turn, &undrained) == NULL ||
-           (undrained.notes.blocked_by != NULL && model_text_equal(undrained.notes.blocked_by, "dependency"));
+    return terms->turn.is_retry || model_refuse_for_parents(model, &terms->turn, &undrained) == nullptr ||
+           (undrained.notes.blocked_by != nullptr && model_text_equal(undrained.notes.blocked_by, "dependency"));
 }
 
 static void record_refusal(struct contract_model *model, const struct terms *terms,
@@ -696,23 +696,23 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
     const struct contract_command *command = terms->turn.command;
     struct contract_schedule *schedule = model_schedule(model, command->name);
     char message[CONTRACT_TEXT] = "";
-    const char *reason = answer->notes.blocked_by != NULL ? reason_of_obstacle(model, &terms->turn, answer, message)
+    const char *reason = answer->notes.blocked_by != nullptr ? reason_of_obstacle(model, &terms->turn, answer, message)
                                                           : reason_of_code(answer, message);
     if (terms->is_overlap_skip) {
         model_text(message, "an earlier run held the lock");
         reason = "skipped";
     }
-    if (reason == NULL) {
+    if (reason == nullptr) {
         return;
     }
     struct contract_firing *firing =
-        schedule == NULL || !schedule->has_timetable
-            ? NULL
+        schedule == nullptr || !schedule->has_timetable
+            ? nullptr
             : refused_firing(model, schedule, &command->facts, terms->occurrence, &answer->notes);
-    bool is_awaited = firing != NULL && model_firing_is(firing, "open") && firing->attempts == 0 &&
+    bool is_awaited = firing != nullptr && model_firing_is(firing, "open") && firing->attempts == 0 &&
                       !firing->is_claimed && (model->rules < 5 || !model_ledger_is_over(model, schedule, firing));
-    bool gives_up = is_awaited && command->decline != NULL && model_is_skip_in_stage(schedule, command->decline) &&
-                    model_text_equal(answer->code, "frozen") && answer->notes.blocked_by == NULL;
+    bool gives_up = is_awaited && command->decline != nullptr && model_is_skip_in_stage(schedule, command->decline) &&
+                    model_text_equal(answer->code, "frozen") && answer->notes.blocked_by == nullptr;
     if (is_awaited && model->rules >= 9) {
         schedule->timetable.idle_since_s = 0;
     }
@@ -720,14 +720,14 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
         firing->is_given_up = gives_up;
         schedule->timetable.idle_since_s = 0;
     }
-    bool is_twin = firing != NULL && firing != model_ledger_find(schedule, terms->occurrence);
+    bool is_twin = firing != nullptr && firing != model_ledger_find(schedule, terms->occurrence);
     if (is_awaited && !is_twin && drain_outlasts_pause(model, schedule, terms, reason, firing)) {
         firing->reason = reason;
     }
     if (is_awaited &&
         (replaces(model, schedule, reason, firing, &answer->notes) || rewords(schedule, reason, firing, message))) {
         const struct contract_freeze *pause = model_freeze_of(model, command->name);
-        firing->is_paused_later = model->rules >= 11 && model_text_equal(reason, "frozen") && pause != NULL &&
+        firing->is_paused_later = model->rules >= 11 && model_text_equal(reason, "frozen") && pause != nullptr &&
                                   pause->created_wall_ms / 1000 > firing->planned_s;
         firing->reason = reason;
         model_ledger_explain(schedule, firing, message);
@@ -742,7 +742,7 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
         follow_pause(schedule, firing, message);
         firing->has_host_pause = model_has_host_pause(model, schedule);
     }
-    if (firing != NULL) {
+    if (firing != nullptr) {
         model_ledger_tidy(model, schedule);
     }
 }
@@ -752,14 +752,14 @@ static void record_doubt(struct contract_model *model, const struct contract_com
     struct contract_schedule *schedule = model_schedule(model, command->name);
     const struct contract_facts *facts = &command->facts;
     struct contract_firing *firing = model_ledger_find(schedule, text);
-    if (firing == NULL && model_ledger_range_around(schedule, facts->instant_s) == NULL &&
+    if (firing == nullptr && model_ledger_range_around(schedule, facts->instant_s) == nullptr &&
         model_ledger_count_open(schedule) < MODEL_OPEN_FIRINGS) {
         struct contract_firing planned = model_ledger_planned(schedule, facts->instant_s, facts->next_s);
         planned.local_s = facts->local_s;
         planned.is_ahead = is_ahead(text, model_estimated_wall_ms(model));
         firing = model_ledger_add(schedule, &planned);
     }
-    if (firing != NULL && schedule->has_timetable && !model_firing_is_closed(firing)) {
+    if (firing != nullptr && schedule->has_timetable && !model_firing_is_closed(firing)) {
         firing->is_in_doubt = true;
         model_ledger_tidy(model, schedule);
     }
@@ -820,7 +820,7 @@ static void grant(struct contract_model *model, const struct contract_command *c
 
 static bool is_enforced(const struct contract_schedule *schedule)
 {
-    return schedule != NULL && schedule->has_timetable && schedule->timetable.definition.is_enforced;
+    return schedule != nullptr && schedule->has_timetable && schedule->timetable.definition.is_enforced;
 }
 
 /* Checks an acquire that names its own occurrence, or has none. Returns a refusal, or NULL if terms->occurrence may
@@ -838,16 +838,16 @@ static const char *refuse_asked(struct contract_model *model, struct contract_sc
     const struct contract_facts *facts = &command->facts;
     if (asked[0] != '\0' && facts->rule != 0) {
         bool was_to_be_kept_out = model->rules >= 12 && facts->stray_s != 0; /* when the leader added the facts */
-        bool is_in_force = schedule != NULL && facts->rule == schedule->timetable.definition.rule;
+        bool is_in_force = schedule != nullptr && facts->rule == schedule->timetable.definition.rule;
         if ((terms->is_outdated || was_to_be_kept_out) && !is_in_force) {
             return "not_ready";
         }
-        if (terms->is_outdated && facts->stray_s != 0 && model_ledger_granted(schedule, facts->stray_s) == NULL) {
+        if (terms->is_outdated && facts->stray_s != 0 && model_ledger_granted(schedule, facts->stray_s) == nullptr) {
             return "timetable_outdated";
         }
     }
     const struct contract_firing *twin = twin_of(schedule, &command->facts, asked);
-    terms->is_elsewhere = twin != NULL && model_firing_is_granted(twin);
+    terms->is_elsewhere = twin != nullptr && model_firing_is_granted(twin);
     if (terms->is_elsewhere) {
         contract_firing_name(twin, terms->occurrence);
     } else {
@@ -871,18 +871,18 @@ static void record_ttl_refusal(struct contract_model *model, const struct contra
                                struct contract_answer answer)
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
-    if (model->rules < 12 || schedule == NULL || !schedule->has_timetable ||
-        refuse_firing(model, schedule, command, &terms, &answer) != NULL || terms.occurrence[0] == '\0') {
+    if (model->rules < 12 || schedule == nullptr || !schedule->has_timetable ||
+        refuse_firing(model, schedule, command, &terms, &answer) != nullptr || terms.occurrence[0] == '\0') {
         return;
     }
     note_occurrence(model, command, terms.occurrence, answer.code, &answer.notes);
     struct contract_firing *firing = refused_firing(model, schedule, &command->facts, terms.occurrence, &answer.notes);
-    if (firing != NULL && model_firing_is(firing, "open") && !firing->is_claimed && !firing->has_ttl_refusal &&
+    if (firing != nullptr && model_firing_is(firing, "open") && !firing->is_claimed && !firing->has_ttl_refusal &&
         model_text_equal(firing->reason, "nobody_asked") && !model_ledger_is_over(model, schedule, firing)) {
         firing->has_ttl_refusal = true;
         schedule->timetable.idle_since_s = 0;
     }
-    if (firing != NULL) {
+    if (firing != nullptr) {
         model_ledger_tidy(model, schedule);
     }
 }
@@ -895,19 +895,19 @@ static const char *decide(struct contract_model *model, const struct contract_co
     *terms = (struct terms){.policy = model_policy_in_force(model, schedule), .is_outdated = is_outdated};
     terms->turn = model_turn_begin(model, command);
     const char *again = answer_endless(model, schedule, command, answer);
-    if (again != NULL) {
+    if (again != nullptr) {
         return again;
     }
-    if (command->decline == NULL && answer_repeat(schedule, command, answer)) {
+    if (command->decline == nullptr && answer_repeat(schedule, command, answer)) {
         model_text(terms->occurrence, answer->has_grant ? answer->grant.body.occurrence : "");
         return answer->code;
     }
-    if (schedule != NULL && schedule->rolling.constraints.job[0] != '\0' &&
+    if (schedule != nullptr && schedule->rolling.constraints.job[0] != '\0' &&
         !model_text_equal(model_host_of(schedule), command->body.holder)) {
         answer->field = "holder";
         return "invalid_field";
     }
-    if (model->rules >= 11 && schedule != NULL && command->has_stage && terms->turn.report.epoch == 0 &&
+    if (model->rules >= 11 && schedule != nullptr && command->has_stage && terms->turn.report.epoch == 0 &&
         schedule->rolling.constraints.staging == CONTRACT_STAGE_REPORTED) {
         terms->turn.report = (struct contract_stage_report){.epoch = 1, .stage = command->stage};
     }
@@ -917,17 +917,17 @@ static const char *decide(struct contract_model *model, const struct contract_co
         return "invalid_field";
     }
     const char *refusal = refuse_ttl(model, &command->body, model_limits_ttl(model, schedule), terms, answer);
-    if (refusal == NULL) {
+    if (refusal == nullptr) {
         refusal = refuse_firing(model, schedule, command, terms, answer);
     }
-    if (refusal == NULL) {
+    if (refusal == nullptr) {
         model_turn_place(model, &terms->turn, terms->occurrence);
         refusal = refuse_blocked(model, schedule, command, terms, answer);
     }
-    if (refusal == NULL) {
+    if (refusal == nullptr) {
         refusal = refuse_slot(model, schedule, command, terms, answer);
     }
-    return refusal == NULL && model->no_growth ? "capacity" : refusal;
+    return refusal == nullptr && model->no_growth ? "capacity" : refusal;
 }
 
 /* The response shows the timetable in force, with its newest firing that has run. */
@@ -960,16 +960,16 @@ void model_acquire(struct contract_model *model, const struct contract_command *
     (void)model_record_statement(model, command);
     const struct contract_answer undecided = *answer;
     const char *code = decide(model, command, is_outdated, &terms, answer);
-    if (code == NULL && command->has_declaration && model_inform(model, command, answer->notes.declaration)) {
+    if (code == nullptr && command->has_declaration && model_inform(model, command, answer->notes.declaration)) {
         /* A new description is stored together with the stage report, and the request is then judged again. */
         model_turn_record(model, &terms.turn, false);
         *answer = undecided;
         code = decide(model, command, is_outdated, &terms, answer);
     }
-    model_turn_record(model, &terms.turn, code == NULL);
+    model_turn_record(model, &terms.turn, code == nullptr);
     model->counts.asked_elsewhere += terms.is_elsewhere;
-    model->counts.stand_ins += stands_in && code == NULL;
-    if (code == NULL) {
+    model->counts.stand_ins += stands_in && code == nullptr;
+    if (code == nullptr) {
         grant(model, command, &terms, answer);
     } else {
         answer->code = code;
@@ -981,7 +981,7 @@ void model_acquire(struct contract_model *model, const struct contract_command *
     if (answer->notes.is_unplanned && !answer->repeated) {
         record_unplanned(model, command, terms.occurrence);
     }
-    if (code == NULL) {
+    if (code == nullptr) {
         struct contract_schedule *schedule = model_schedule(model, command->name);
         record_grant(model, schedule, &command->facts, terms.occurrence, &answer->notes);
         model_trim(model, schedule, answer->grant.token);
@@ -1004,6 +1004,6 @@ const char *contract_model_probe(struct contract_model *model, const struct cont
     struct terms terms;
     model_begin_answer(answer);
     const char *code = decide(model, command, model_acquire_is_outdated(model, command), &terms, answer);
-    answer->code = code == NULL || model_text_equal(code, "capacity") ? "done" : code;
+    answer->code = code == nullptr || model_text_equal(code, "capacity") ? "done" : code;
     return answer->code;
 }

@@ -16,8 +16,8 @@ void model_begin_answer(struct contract_answer *answer)
 
 static void show_run(const struct contract_run *run, struct contract_answer *answer)
 {
-    answer->has_run = run != NULL;
-    if (run != NULL) {
+    answer->has_run = run != nullptr;
+    if (run != nullptr) {
         answer->run = *run;
     }
 }
@@ -39,7 +39,7 @@ void contract_model_renew(struct contract_model *model, const struct contract_re
     model_begin_answer(answer);
     struct contract_schedule *schedule = model_schedule(model, renewal->schedule);
     struct contract_run *run = model_run(schedule, renewal->token);
-    if (run == NULL || run->outcome != CONTRACT_RUNNING) {
+    if (run == nullptr || run->outcome != CONTRACT_RUNNING) {
         lose_lock(model, renewal->schedule, run, answer);
         return;
     }
@@ -98,7 +98,7 @@ static void recount(struct contract_model *model, struct contract_schedule *sche
                     bool counted)
 {
     struct contract_occurrence *occurrence = model_occurrence(schedule, run->body.occurrence);
-    if (model->rules < 4 || occurrence == NULL) {
+    if (model->rules < 4 || occurrence == nullptr) {
         return;
     }
     if (model_run_counts(run) && (!counted || occurrence->attempts == 0)) {
@@ -122,7 +122,7 @@ static void note_success(struct contract_model *model, struct contract_schedule 
     }
     struct contract_schedule *job = model_schedule(model, model_job_of(model, schedule->id));
     date_success(model, schedule);
-    if (job != NULL && job->has_policy) {
+    if (job != nullptr && job->has_policy) {
         date_success(model, job);
     }
 }
@@ -133,7 +133,7 @@ void model_expire_as_planned(struct contract_model *model, struct contract_sched
     model_end(model, run, CONTRACT_ENDED);
     run->has_expired_as_planned = true;
     date_success(model, schedule);
-    if (occurrence != NULL) {
+    if (occurrence != nullptr) {
         occurrence->has_succeeded = true;
     }
     model->counts.planned_expiries++;
@@ -144,22 +144,22 @@ void model_expire_as_planned(struct contract_model *model, struct contract_sched
 static void refute_success(struct contract_model *model, struct contract_schedule *schedule,
                            const struct contract_run *run)
 {
-    const struct contract_run *newest = NULL;
+    const struct contract_run *newest = nullptr;
     bool is_closed = false;
     for (const struct contract_run *other = schedule->runs; other < schedule->runs + schedule->n_runs; other++) {
         bool is_success = other->outcome == CONTRACT_SUCCEEDED || other->late_outcome == CONTRACT_SUCCEEDED ||
                           contract_run_is_unreported(other);
-        newest = is_success && (newest == NULL || other->ended_ms >= newest->ended_ms) ? other : newest;
+        newest = is_success && (newest == nullptr || other->ended_ms >= newest->ended_ms) ? other : newest;
         is_closed |=
             model_run_has_closed(other) && model_is_same_occurrence(other->body.occurrence, run->body.occurrence);
     }
     if (schedule->last_success_ms == run->ended_ms) {
-        schedule->has_success = newest != NULL;
-        schedule->last_success_ms = newest != NULL ? newest->ended_ms : 0;
-        schedule->last_success_wall_ms = newest != NULL ? newest->ended_wall_ms : 0;
+        schedule->has_success = newest != nullptr;
+        schedule->last_success_ms = newest != nullptr ? newest->ended_ms : 0;
+        schedule->last_success_wall_ms = newest != nullptr ? newest->ended_wall_ms : 0;
     }
     struct contract_occurrence *occurrence = model_occurrence(schedule, run->body.occurrence);
-    if (occurrence != NULL && occurrence->run_token == run->token) {
+    if (occurrence != nullptr && occurrence->run_token == run->token) {
         occurrence->has_succeeded = is_closed;
     }
     model->counts.refuted_successes++;
@@ -168,7 +168,7 @@ static void refute_success(struct contract_model *model, struct contract_schedul
 static void abandon_unconfirmed(struct contract_model *model, struct contract_schedule *schedule,
                                 struct contract_run *later)
 {
-    if (later != NULL && later->outcome == CONTRACT_RUNNING && later->is_unconfirmed) {
+    if (later != nullptr && later->outcome == CONTRACT_RUNNING && later->is_unconfirmed) {
         model_abandon(model, schedule, later);
         model_free_slot(model, schedule, later);
         (void)model_tell_run(model, CONTRACT_EVENT_RELEASED, later);
@@ -181,7 +181,7 @@ static void abandon_joined(struct contract_model *model, struct contract_schedul
 {
     for (size_t i = 0; i < schedule->n_runs; i++) {
         const struct contract_firing *firing = model_ledger_find(schedule, schedule->runs[i].body.occurrence);
-        if (firing != NULL && model_shares_run(schedule, occurrence, firing)) {
+        if (firing != nullptr && model_shares_run(schedule, occurrence, firing)) {
             abandon_unconfirmed(model, schedule, &schedule->runs[i]);
         }
     }
@@ -192,7 +192,7 @@ static void abandon_joined(struct contract_model *model, struct contract_schedul
 static void close_occurrence(struct contract_model *model, struct contract_schedule *schedule,
                              struct contract_occurrence *occurrence, uint64_t token)
 {
-    if (occurrence == NULL) {
+    if (occurrence == nullptr) {
         return;
     }
     model->counts.outdated_successes += occurrence->run_token != token;
@@ -274,7 +274,7 @@ static void conclude(struct contract_model *model, struct contract_schedule *sch
 static void report_unkept(struct contract_model *model, struct contract_schedule *schedule,
                           const struct contract_command *command)
 {
-    for (size_t i = 0; schedule != NULL && model->rules > 1 && i < schedule->n_occurrences; i++) {
+    for (size_t i = 0; schedule != nullptr && model->rules > 1 && i < schedule->n_occurrences; i++) {
         struct contract_occurrence *occurrence = &schedule->occurrences[i];
         if (occurrence->run_token == command->token && !occurrence->has_succeeded && occurrence->attempts > 0) {
             occurrence->has_succeeded = true;
@@ -296,15 +296,15 @@ void model_release(struct contract_model *model, const struct contract_command *
     struct contract_schedule *schedule = model_schedule(model, command->name);
     struct contract_run *run = command->body.is_endless ? model_endless_run(schedule, command->body.holder)
                                                         : model_run(schedule, command->token);
-    if (run == NULL && command->body.is_endless) {
+    if (run == nullptr && command->body.is_endless) {
         answer->repeated = true;
         return;
     }
-    if (run == NULL) {
+    if (run == nullptr) {
         if (model_closes(command->outcome)) {
             report_unkept(model, schedule, command);
         }
-        lose_lock(model, command->name, NULL, answer);
+        lose_lock(model, command->name, nullptr, answer);
         return;
     }
     if (command->outcome == CONTRACT_NOTHING && run->body.occurrence[0] != '\0' && !run->is_enforced) {
@@ -384,12 +384,12 @@ void model_revoke(struct contract_model *model, const struct contract_command *c
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
     const struct contract_run *one = model_run(schedule, command->token);
-    if (command->token != 0 && (one == NULL || (!one->has_slot && one->outcome != CONTRACT_REVOKED))) {
+    if (command->token != 0 && (one == nullptr || (!one->has_slot && one->outcome != CONTRACT_REVOKED))) {
         lose_lock(model, command->name, one, answer);
         return;
     }
-    answer->repeated = schedule != NULL;
-    for (size_t i = 0; schedule != NULL && i < schedule->n_runs; i++) {
+    answer->repeated = schedule != nullptr;
+    for (size_t i = 0; schedule != nullptr && i < schedule->n_runs; i++) {
         struct contract_run *run = &schedule->runs[i];
         if (command->token == 0 ? run->has_slot : run->token == command->token) {
             model_revoke_run(model, schedule, run, command, answer);
@@ -410,7 +410,7 @@ static const char *field_out_of_range(const struct contract_policy *policy)
     if (policy->slots < 1 || policy->slots > 256) {
         return "slots";
     }
-    return policy->max_attempts < 1 ? "max_attempts" : NULL;
+    return policy->max_attempts < 1 ? "max_attempts" : nullptr;
 }
 
 /* Returns the size of a policy's strings. With a full disk, an update must not increase it. */
@@ -424,17 +424,17 @@ void model_put_schedule(struct contract_model *model, const struct contract_comm
 {
     const struct contract_policy *policy = &command->policy;
     answer->field = field_out_of_range(policy);
-    if (answer->field != NULL) {
+    if (answer->field != nullptr) {
         answer->code = "invalid_field";
         return;
     }
-    if (policy->group[0] != '\0' && model_group(model, policy->group) == NULL) {
+    if (policy->group[0] != '\0' && model_group(model, policy->group) == nullptr) {
         answer->code = "unknown_group";
         return;
     }
     struct contract_schedule *schedule = model_schedule(model, command->name);
     if (model->no_growth &&
-        (schedule == NULL || !schedule->has_policy || length_of_texts(&schedule->policy) < length_of_texts(policy))) {
+        (schedule == nullptr || !schedule->has_policy || length_of_texts(&schedule->policy) < length_of_texts(policy))) {
         answer->code = "capacity";
         return;
     }
@@ -453,7 +453,7 @@ void model_delete_schedule(struct contract_model *model, const struct contract_c
     if (model_drop_removal(model, command->name) && !answer->has_policy) {
         answer->has_policy = true;
         answer->policy =
-            (struct contract_policy_answer){.policy = model_policy_in_force(model, NULL), .overdue_ms = UINT64_MAX};
+            (struct contract_policy_answer){.policy = model_policy_in_force(model, nullptr), .overdue_ms = UINT64_MAX};
         return;
     }
     if (!answer->has_policy) {
@@ -479,13 +479,13 @@ void model_put_group(struct contract_model *model, const struct contract_command
         return;
     }
     struct contract_group *group = model_group(model, command->name);
-    if (group == NULL && model->no_growth) {
+    if (group == nullptr && model->no_growth) {
         answer->code = "capacity";
         return;
     }
-    if (group == NULL) {
+    if (group == nullptr) {
         group = model_group(model, "");
-        REQUIRE(group != NULL);
+        REQUIRE(group != nullptr);
         model_text(group->name, command->name);
     }
     group->slots = command->slots;
@@ -517,7 +517,7 @@ static struct contract_freeze *find_freeze(struct contract_model *model, const c
             return &model->freezes[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void model_put_freeze(struct contract_model *model, const struct contract_command *command,
@@ -530,14 +530,14 @@ void model_put_freeze(struct contract_model *model, const struct contract_comman
     }
     struct contract_freeze *freeze = find_freeze(model, command->name);
     bool is_counted = strcmp(command->name, "*") != 0; /* a full disk doesn't limit the texts of the `*` freeze */
-    if (model->no_growth && (freeze == NULL || (is_counted && strlen(freeze->actor) + strlen(freeze->reason) <
+    if (model->no_growth && (freeze == nullptr || (is_counted && strlen(freeze->actor) + strlen(freeze->reason) <
                                                                   strlen(command->actor) + strlen(command->reason)))) {
         answer->code = "capacity";
         return;
     }
-    if (freeze == NULL) {
+    if (freeze == nullptr) {
         freeze = find_freeze(model, "");
-        REQUIRE(freeze != NULL);
+        REQUIRE(freeze != nullptr);
     }
     *freeze = (struct contract_freeze){
         .ttl_ms = command->ttl_ms, .deadline_ms = model->now_ms + command->ttl_ms, .created_wall_ms = model->wall_ms};
@@ -554,7 +554,7 @@ void model_delete_freeze(struct contract_model *model, const struct contract_com
                          struct contract_answer *answer)
 {
     struct contract_freeze *freeze = find_freeze(model, command->name);
-    if (freeze == NULL) {
+    if (freeze == nullptr) {
         answer->code = "not_found";
         return;
     }

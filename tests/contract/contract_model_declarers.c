@@ -96,7 +96,7 @@ static struct contract_declarer *find_declarer(struct contract_timetable *timeta
             return &timetable->declarers[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void remove_declarer(struct contract_timetable *timetable, struct contract_declarer *declarer)
@@ -117,7 +117,7 @@ static bool has_definition(const struct contract_declarer *declarer, const struc
 static bool has_other_times(const struct contract_model *model, const struct contract_schedule *schedule,
                             const struct contract_command *command)
 {
-    return model->rules == 11 && schedule != NULL && schedule->has_timetable &&
+    return model->rules == 11 && schedule != nullptr && schedule->has_timetable &&
            !schedule->timetable.definition.is_enforced && schedule->rolling.constraints.job[0] == '\0' &&
            command->body.holder[0] != '\0' && !command->declaration.is_admin &&
            !model_have_same_times(&command->declaration.definition, &schedule->timetable.definition);
@@ -204,7 +204,7 @@ static struct contract_unlisted *find_unlisted(struct contract_timetable *timeta
             return &timetable->unlisted[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Removes the unlisted declarer `name`, and all stale ones. */
@@ -224,7 +224,7 @@ static bool unlist(struct contract_model *model, struct contract_timetable *time
 {
     const struct contract_unlisted *known = find_unlisted(timetable, declarer->name);
     int64_t day = declarer->seen_wall_ms / DAY_MS;
-    if (model->rules < 5 || declarer->is_agent || (known != NULL && known->day >= day)) {
+    if (model->rules < 5 || declarer->is_agent || (known != nullptr && known->day >= day)) {
         return false;
     }
     drop_unlisted(timetable, declarer->name);
@@ -247,11 +247,11 @@ static struct contract_declarer *longest_unseen(const struct contract_model *mod
                                                 const struct contract_declarer *comer)
 {
     bool spares_last = model->rules >= 5 && !agrees(timetable, comer) && count_agreeing(timetable) == 1;
-    struct contract_declarer *oldest = NULL;
+    struct contract_declarer *oldest = nullptr;
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         struct contract_declarer *declarer = &timetable->declarers[i];
         if (!(spares_last && agrees(timetable, declarer)) &&
-            (oldest == NULL || declarer->seen_wall_ms < oldest->seen_wall_ms)) {
+            (oldest == nullptr || declarer->seen_wall_ms < oldest->seen_wall_ms)) {
             oldest = declarer;
         }
     }
@@ -267,7 +267,7 @@ static struct contract_declarer *make_place(struct contract_model *model, struct
     }
     struct contract_declarer *oldest = longest_unseen(model, timetable, comer);
     if (!is_author && !comer->is_outdated && !was_unseen_for_a_day(model, oldest)) {
-        return NULL;
+        return nullptr;
     }
     if (!oldest->is_former && !is_stale(timetable, oldest->seen_wall_ms)) {
         (void)unlist(model, timetable, oldest);
@@ -298,22 +298,22 @@ static enum model_news write_declarer(struct contract_model *model, struct contr
 {
     struct contract_declarer *entry = find_declarer(timetable, comer->name);
     bool is_known =
-        entry != NULL && model_say_the_same(&entry->definition, &comer->definition) && !entry->is_superseded;
+        entry != nullptr && model_say_the_same(&entry->definition, &comer->definition) && !entry->is_superseded;
     if (is_known && !entry->is_former && !was_unseen_for_a_day(model, entry) && entry->is_agent == comer->is_agent &&
         entry->is_outdated == comer->is_outdated && entry->has_deferred == comer->has_deferred &&
         !(is_author && model->rules >= 11)) {
         return NEWS_NONE;
     }
-    entry = entry != NULL ? entry : make_place(model, timetable, comer, is_author);
-    if (entry == NULL && comer->is_agent && find_unlisted(timetable, comer->name) != NULL) {
+    entry = entry != nullptr ? entry : make_place(model, timetable, comer, is_author);
+    if (entry == nullptr && comer->is_agent && find_unlisted(timetable, comer->name) != nullptr) {
         drop_unlisted(timetable, comer->name);
         return NEWS_SEEN;
     }
-    if (entry == NULL) {
+    if (entry == nullptr) {
         return unlist(model, timetable, comer) ? NEWS_SEEN : NEWS_NONE;
     }
     *entry = *comer;
-    if (find_unlisted(timetable, comer->name) != NULL) {
+    if (find_unlisted(timetable, comer->name) != nullptr) {
         drop_unlisted(timetable, comer->name);
     }
     return is_known ? NEWS_SEEN : NEWS_DEFINITION;
@@ -346,17 +346,17 @@ enum model_news model_record_declarer(struct contract_model *model, struct contr
                                       .is_agent = model_is_agent(model, schedule->id, command->body.holder)};
     model_text(comer.name, command->body.holder);
     const struct contract_declarer *entry = find_declarer(timetable, comer.name);
-    if (entry != NULL) {
+    if (entry != nullptr) {
         comer.statement = entry->statement;
     }
     if (declared.is_kept_out) {
         comer.is_outdated = stray_of(model, schedule, command) != 0 ||
-                            (entry != NULL && entry->is_outdated && has_definition(entry, &comer.definition));
+                            (entry != nullptr && entry->is_outdated && has_definition(entry, &comer.definition));
         comer.has_deferred = command->declaration.keeps_existing && has_other_times(model, schedule, command) &&
                              !has_sent_before(timetable, command, false);
     }
     bool is_author = declared.is_in_force && model->rules >= 5;
-    if (is_author && (entry == NULL || !model_say_the_same(&entry->definition, &comer.definition))) {
+    if (is_author && (entry == nullptr || !model_say_the_same(&entry->definition, &comer.definition))) {
         supersede_others(model, timetable);
     }
     size_t most_bytes = model_bytes_of_declarers(timetable) + declared.freed_bytes;
@@ -366,7 +366,7 @@ enum model_news model_record_declarer(struct contract_model *model, struct contr
         least_news = NEWS_SEEN;
     }
     const struct contract_timetable before = *timetable;
-    const struct contract_definition old = entry != NULL ? entry->definition : comer.definition;
+    const struct contract_definition old = entry != nullptr ? entry->definition : comer.definition;
     enum model_news news = write_declarer(model, timetable, &comer, is_author);
     if (model->no_growth && model_bytes_of_declarers(timetable) > most_bytes) {
         *timetable = before;
@@ -381,11 +381,11 @@ enum model_news model_record_declarer(struct contract_model *model, struct contr
 
 bool model_record_statement(struct contract_model *model, const struct contract_command *command)
 {
-    struct contract_schedule *schedule = command->has_constraints ? model_schedule(model, command->name) : NULL;
+    struct contract_schedule *schedule = command->has_constraints ? model_schedule(model, command->name) : nullptr;
     struct contract_declarer *entry =
-        schedule == NULL ? NULL : find_declarer(&schedule->timetable, command->body.holder);
+        schedule == nullptr ? nullptr : find_declarer(&schedule->timetable, command->body.holder);
     const struct model_statement statement = model_statement_of(&command->constraints);
-    if (entry == NULL || model_text_equal(entry->statement.text, statement.text) || model_is_private(model, command)) {
+    if (entry == nullptr || model_text_equal(entry->statement.text, statement.text) || model_is_private(model, command)) {
         return false;
     }
     entry->statement = statement;
@@ -455,7 +455,7 @@ static void withdraw_declarer(const struct contract_model *model, struct contrac
             remove_declarer(timetable, &timetable->declarers[i - 1]);
         }
     }
-    model_leave_side(model, timetable, &old, NULL);
+    model_leave_side(model, timetable, &old, nullptr);
 }
 
 void model_withdraw(struct contract_model *model, struct contract_schedule *schedule,
@@ -469,14 +469,14 @@ void model_withdraw(struct contract_model *model, struct contract_schedule *sche
         return;
     }
     struct contract_declarer *declarer = find_declarer(&schedule->timetable, holder);
-    bool is_unlisted = find_unlisted(&schedule->timetable, holder) != NULL;
-    if (declarer != NULL) {
+    bool is_unlisted = find_unlisted(&schedule->timetable, holder) != nullptr;
+    if (declarer != nullptr) {
         withdraw_declarer(model, schedule, declarer);
     }
     if (is_unlisted) {
         drop_unlisted(&schedule->timetable, holder);
     }
-    bool was_known = declarer != NULL || is_unlisted;
+    bool was_known = declarer != nullptr || is_unlisted;
     answer->is_timetable_gone = (was_known || agent[0] != '\0') && is_abandoned(model, schedule, holder);
     answer->repeated = !was_known && !answer->is_timetable_gone;
     if (was_known && !answer->is_timetable_gone) {
@@ -487,7 +487,7 @@ void model_withdraw(struct contract_model *model, struct contract_schedule *sche
 void model_forget_declarer(struct contract_model *model, struct contract_schedule *schedule, const char *host)
 {
     struct contract_declarer *declarer = find_declarer(&schedule->timetable, host);
-    if (declarer != NULL && declarer->is_agent) {
+    if (declarer != nullptr && declarer->is_agent) {
         withdraw_declarer(model, schedule, declarer);
         model_recall_if_orphaned(model, schedule);
     }
@@ -499,7 +499,7 @@ void model_note_conflicts(const struct contract_model *model, const struct contr
                           struct contract_notes *notes)
 {
     notes->n_conflicts = 0;
-    for (size_t i = 0; schedule != NULL && i < schedule->timetable.n_declarers; i++) {
+    for (size_t i = 0; schedule != nullptr && i < schedule->timetable.n_declarers; i++) {
         if (is_conflict(model, schedule, &schedule->timetable.declarers[i])) {
             notes->conflicts[notes->n_conflicts++] = schedule->timetable.declarers[i].name;
         }

@@ -53,11 +53,11 @@ static struct contract_agent *find_agent(struct contract_model *model, const cha
 {
     for (size_t i = 0; i < model->n_agents; i++) {
         struct contract_agent *agent = &model->agents[i];
-        if (model_text_equal(agent->host, host) && (name == NULL || model_text_equal(agent->name, name))) {
+        if (model_text_equal(agent->host, host) && (name == nullptr || model_text_equal(agent->name, name))) {
             return agent;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 size_t model_count_agents(const struct contract_model *model, struct agent_filter filter)
@@ -65,10 +65,10 @@ size_t model_count_agents(const struct contract_model *model, struct agent_filte
     size_t n = 0;
     for (size_t i = 0; i < model->n_agents; i++) {
         const struct contract_agent *agent = &model->agents[i];
-        n += (filter.job == NULL || contract_agent_lists(agent, filter.job)) &&
-             (filter.host == NULL || model_text_equal(agent->host, filter.host)) &&
-             (filter.state == NULL || model_agent_is(agent, filter.state)) &&
-             (filter.except == NULL || !model_text_equal(agent->name, filter.except));
+        n += (filter.job == nullptr || contract_agent_lists(agent, filter.job)) &&
+             (filter.host == nullptr || model_text_equal(agent->host, filter.host)) &&
+             (filter.state == nullptr || model_agent_is(agent, filter.state)) &&
+             (filter.except == nullptr || !model_text_equal(agent->name, filter.except));
     }
     return n;
 }
@@ -80,7 +80,7 @@ struct contract_freeze *model_drain(const struct contract_model *model, const ch
             return (struct contract_freeze *)&model->drains[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* ---- job lists ---- */
@@ -97,12 +97,12 @@ static struct contract_job_list *find_list(struct contract_model *model, const s
             return &model->lists[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool is_available(const struct contract_model *model, const struct contract_agent *agent)
 {
-    return model_agent_is(agent, "up") && model_drain(model, agent->host) == NULL;
+    return model_agent_is(agent, "up") && model_drain(model, agent->host) == nullptr;
 }
 
 /* Call after every change of an agent or a drain. Stores exactly the job lists that are in use, and records when a
@@ -110,7 +110,7 @@ static bool is_available(const struct contract_model *model, const struct contra
 static void settle_lists(struct contract_model *model)
 {
     for (size_t i = 0; i < model->n_agents; i++) {
-        if (find_list(model, &model->agents[i].report) == NULL) {
+        if (find_list(model, &model->agents[i].report) == nullptr) {
             model->lists[model->n_lists] = (struct contract_job_list){.lost_wall_ms = 0};
             model_text(model->lists[model->n_lists].definitions, model->agents[i].report.definitions);
             model_text(model->lists[model->n_lists++].jobs, model->agents[i].report.jobs);
@@ -150,7 +150,7 @@ static struct contract_event *tell_of_host(struct contract_model *model, enum co
                                            const char *host, const struct contract_agent *agent)
 {
     struct contract_event *event = model_tell(model, kind, host);
-    if (agent != NULL) {
+    if (agent != nullptr) {
         memcpy(event->job, agent->report.jobs, strcspn(agent->report.jobs, "\n"));
     }
     return event;
@@ -240,7 +240,7 @@ static bool lists_too_many(const struct contract_model *model, const struct cont
         before += count_lines(model->lists[i].jobs, presence->prefix);
     }
     size_t added = has_other_user(model, agent, &presence->report) ? 0 : count_lines(presence->report.jobs, "");
-    size_t freed = agent == NULL || has_other_user(model, agent, &agent->report) ? 0 : count_jobs(agent, "");
+    size_t freed = agent == nullptr || has_other_user(model, agent, &agent->report) ? 0 : count_jobs(agent, "");
     return presence->max_listed_jobs != 0 && added > freed && before + added - freed > presence->max_listed_jobs;
 }
 
@@ -248,25 +248,25 @@ static bool lists_too_many(const struct contract_model *model, const struct cont
 static const char *refuse_heartbeat(struct contract_model *model, const char *host, const struct contract_agent *agent,
                                     const struct contract_presence *presence)
 {
-    if (agent != NULL && count_jobs(agent, presence->prefix) < count_jobs(agent, "")) {
+    if (agent != nullptr && count_jobs(agent, presence->prefix) < count_jobs(agent, "")) {
         return "forbidden";
     }
     if (presence->is_short) {
-        bool is_known = agent != NULL && is_same_report(&agent->report, &presence->report) &&
+        bool is_known = agent != nullptr && is_same_report(&agent->report, &presence->report) &&
                         (presence->is_stopping || !model_agent_is(agent, "stopped"));
-        return is_known ? NULL : "unknown_revision";
+        return is_known ? nullptr : "unknown_revision";
     }
     if (lists_too_many(model, agent, presence)) {
         return "capacity";
     }
-    if (agent == NULL) {
-        return model->no_growth || is_at_quota(model, host, presence) ? "capacity" : NULL;
+    if (agent == nullptr) {
+        return model->no_growth || is_at_quota(model, host, presence) ? "capacity" : nullptr;
     }
     if (!is_counted(agent, presence) && is_at_quota(model, host, presence)) {
         return "capacity";
     }
     bool grows = bytes_of_report(model, agent, &presence->report) > bytes_of_report(model, agent, &agent->report);
-    return model->no_growth && grows ? "capacity" : NULL;
+    return model->no_growth && grows ? "capacity" : nullptr;
 }
 
 static void move_agent(struct contract_model *model, struct contract_agent *agent, const char *state)
@@ -306,22 +306,22 @@ void model_heartbeat(struct contract_model *model, const struct contract_command
     struct contract_presence meant = command->presence;
     const struct contract_presence *presence = &meant;
     struct contract_agent *agent = find_agent(model, command->name, presence->agent);
-    if (agent != NULL && meant.keeps_report) {
+    if (agent != nullptr && meant.keeps_report) {
         meant.report = agent->report;
         model_text(meant.report.rejection, command->presence.report.rejection);
         meant.is_stopping = meant.is_stopping && !model_agent_is(agent, "up");
     }
     const char *refusal = refuse_heartbeat(model, command->name, agent, presence);
-    if (refusal != NULL) {
+    if (refusal != nullptr) {
         answer->code = refusal;
-        if (agent == NULL || !model_text_equal(refusal, "capacity")) {
+        if (agent == nullptr || !model_text_equal(refusal, "capacity")) {
             return;
         }
     }
-    bool is_failed_start = model->rules >= 7 && agent != NULL && meant.keeps_report && meant.is_stopping;
-    agent = agent != NULL ? agent : add_agent(model, command->name, presence->agent);
+    bool is_failed_start = model->rules >= 7 && agent != nullptr && meant.keeps_report && meant.is_stopping;
+    agent = agent != nullptr ? agent : add_agent(model, command->name, presence->agent);
     const char *state = presence->is_stopping ? "stopped" : "up";
-    bool is_news = refusal == NULL && !is_same_report(&agent->report, &presence->report);
+    bool is_news = refusal == nullptr && !is_same_report(&agent->report, &presence->report);
     bool moves = !is_failed_start && !model_agent_is(agent, state);
     if (is_news) {
         adopt_report(model, agent, presence);
@@ -333,14 +333,14 @@ void model_heartbeat(struct contract_model *model, const struct contract_command
         agent->seen_wall_ms = is_failed_start ? agent->seen_wall_ms : model->wall_ms;
         settle_lists(model);
     }
-    if (refusal == NULL) {
+    if (refusal == nullptr) {
         uint64_t orphan_index = find_list(model, &agent->report)->orphan_index;
         answer->repeated = !is_news && !moves;
         answer->fleet = (struct contract_fleet_notes){.has_report = true,
                                                       .report = agent->report,
                                                       .declare_epoch = orphan_index > agent->up_index ? orphan_index
                                                                                                       : agent->up_index,
-                                                      .is_drained = model_drain(model, agent->host) != NULL};
+                                                      .is_drained = model_drain(model, agent->host) != nullptr};
     }
 }
 
@@ -354,7 +354,7 @@ static size_t forget_members(struct contract_model *model, const char *host, con
     for (size_t i = 0; i < n_ids; i++) {
         struct contract_schedule *schedule = model_schedule(model, ids[i]);
         if (schedule->rolling.is_member && !schedule->rolling.is_placeholder &&
-            model_text_equal(model_host_of(schedule), host) && (jobs == NULL || has_job(jobs, ids[i])) &&
+            model_text_equal(model_host_of(schedule), host) && (jobs == nullptr || has_job(jobs, ids[i])) &&
             model_count_agents(model, (struct agent_filter){.job = ids[i], .host = host}) == 0) {
             schedule->rolling.has_vanished = has_vanished;
             model_forget_member(model, schedule);
@@ -367,7 +367,7 @@ static size_t forget_members(struct contract_model *model, const char *host, con
 /* An admin removes a host without agents. Returns the number of its members, including those that had vanished. */
 static size_t retire_members(struct contract_model *model, const char *host)
 {
-    size_t n = forget_members(model, host, NULL, false);
+    size_t n = forget_members(model, host, nullptr, false);
     const char *ids[CONTRACT_SCHEDULES];
     size_t n_ids = contract_model_schedules(model, ids);
     for (size_t i = 0; i < n_ids; i++) {
@@ -392,7 +392,7 @@ static void forget_agent(struct contract_model *model, struct contract_agent *ag
         if (!schedule->has_timetable || !contract_agent_lists(&gone, schedule->id)) {
             continue;
         }
-        if (find_list(model, &gone.report) == NULL && lost_wall_ms > schedule->timetable.hostless_wall_ms) {
+        if (find_list(model, &gone.report) == nullptr && lost_wall_ms > schedule->timetable.hostless_wall_ms) {
             schedule->timetable.hostless_wall_ms = lost_wall_ms;
         }
         if (model_count_agents(model, (struct agent_filter){.job = schedule->id, .host = gone.host}) == 0) {
@@ -409,7 +409,7 @@ void model_agent_timeout(struct contract_model *model, const struct contract_com
 {
     const struct contract_presence *presence = &command->presence;
     struct contract_agent *agent = find_agent(model, command->name, presence->agent);
-    bool is_up = agent != NULL && model_agent_is(agent, "up");
+    bool is_up = agent != nullptr && model_agent_is(agent, "up");
     if (is_up && !presence->forgets) {
         if (presence->last_seen_wall_ms != 0) {
             agent->seen_wall_ms = presence->last_seen_wall_ms;
@@ -417,7 +417,7 @@ void model_agent_timeout(struct contract_model *model, const struct contract_com
         move_agent(model, agent, "down");
         settle_lists(model);
         model->counts.agents_down++;
-    } else if (agent != NULL && !is_up && presence->forgets &&
+    } else if (agent != nullptr && !is_up && presence->forgets &&
                model->wall_ms - agent->since_wall_ms >= (int64_t)agent->report.forget_after_ms) {
         forget_agent(model, agent, model->rules >= 7 && agent->report.forget_after_ms >= CONTRACT_DAY_MS);
     } else {
@@ -429,17 +429,17 @@ void model_agent_timeout(struct contract_model *model, const struct contract_com
 
 static void end_drain(struct contract_model *model, struct contract_freeze *drain)
 {
-    tell_of_host(model, CONTRACT_EVENT_DRAIN, drain->scope, find_agent(model, drain->scope, NULL))->is_gone = true;
+    tell_of_host(model, CONTRACT_EVENT_DRAIN, drain->scope, find_agent(model, drain->scope, nullptr))->is_gone = true;
     *drain = model->drains[--model->n_drains];
     settle_lists(model);
 }
 
 struct contract_freeze *model_next_drain_to_end(const struct contract_model *model)
 {
-    const struct contract_freeze *next = NULL;
+    const struct contract_freeze *next = nullptr;
     for (size_t i = 0; i < model->n_drains; i++) {
         const struct contract_freeze *drain = &model->drains[i];
-        if (next == NULL || drain->deadline_ms < next->deadline_ms ||
+        if (next == nullptr || drain->deadline_ms < next->deadline_ms ||
             (drain->deadline_ms == next->deadline_ms && strcmp(drain->scope, next->scope) < 0)) {
             next = drain;
         }
@@ -450,7 +450,7 @@ struct contract_freeze *model_next_drain_to_end(const struct contract_model *mod
 void model_end_drains(struct contract_model *model)
 {
     struct contract_freeze *drain;
-    while ((drain = model_next_over(model, model->drains, model->n_drains)) != NULL) {
+    while ((drain = model_next_over(model, model->drains, model->n_drains)) != nullptr) {
         end_drain(model, drain);
         model->counts.drains_over++;
     }
@@ -465,13 +465,13 @@ void model_put_drain(struct contract_model *model, const struct contract_command
         return;
     }
     struct contract_freeze *drain = model_drain(model, command->name);
-    if (model->no_growth && (drain == NULL || strlen(drain->actor) + strlen(drain->reason) <
+    if (model->no_growth && (drain == nullptr || strlen(drain->actor) + strlen(drain->reason) <
                                                   strlen(command->actor) + strlen(command->reason))) {
         answer->code = "capacity";
         return;
     }
-    REQUIRE(drain != NULL || model->n_drains < CONTRACT_DRAINS);
-    drain = drain != NULL ? drain : &model->drains[model->n_drains++];
+    REQUIRE(drain != nullptr || model->n_drains < CONTRACT_DRAINS);
+    drain = drain != nullptr ? drain : &model->drains[model->n_drains++];
     *drain =
         (struct contract_freeze){.is_drain = true,
                                  .ttl_ms = command->ttl_ms,
@@ -484,7 +484,7 @@ void model_put_drain(struct contract_model *model, const struct contract_command
     answer->has_freeze = true;
     answer->freeze = *drain;
     settle_lists(model);
-    (void)tell_of_host(model, CONTRACT_EVENT_DRAIN, command->name, find_agent(model, command->name, NULL));
+    (void)tell_of_host(model, CONTRACT_EVENT_DRAIN, command->name, find_agent(model, command->name, nullptr));
 }
 
 void model_delete_drain(struct contract_model *model, const struct contract_command *command,
@@ -502,7 +502,7 @@ void model_forget_host(struct contract_model *model, const struct contract_comma
                        struct contract_answer *answer)
 {
     struct contract_freeze *drain = model_drain(model, command->name);
-    if (drain == NULL && find_agent(model, command->name, NULL) == NULL) {
+    if (drain == nullptr && find_agent(model, command->name, nullptr) == nullptr) {
         answer->code = retire_members(model, command->name) == 0 ? "not_found" : "done";
         return;
     }
@@ -519,12 +519,12 @@ void model_forget_host(struct contract_model *model, const struct contract_comma
             i++;
         }
     }
-    if (find_agent(model, command->name, NULL) != NULL) {
+    if (find_agent(model, command->name, nullptr) != nullptr) {
         answer->code = answer->fleet.n_forgotten == 0 ? "host_is_up" : "done";
         return;
     }
     (void)retire_members(model, command->name);
-    if (drain != NULL) {
+    if (drain != nullptr) {
         end_drain(model, drain);
     }
 }
@@ -533,7 +533,7 @@ void model_forget_host(struct contract_model *model, const struct contract_comma
 
 bool model_is_notifier(const struct contract_model *model, const struct contract_schedule *schedule)
 {
-    if (schedule == NULL || !schedule->is_notifier || schedule->has_timetable) {
+    if (schedule == nullptr || !schedule->is_notifier || schedule->has_timetable) {
         return false;
     }
     return model->rules < 6 || (schedule->rolling.constraints.job[0] == '\0' &&
@@ -544,21 +544,21 @@ bool model_is_notifier(const struct contract_model *model, const struct contract
 static bool has_notifier_state(const struct contract_model *model, const struct contract_schedule *schedule)
 {
     return model_is_notifier(model, schedule) ||
-           (schedule != NULL && !schedule->has_timetable && schedule->notifier_state[0] != '\0');
+           (schedule != nullptr && !schedule->has_timetable && schedule->notifier_state[0] != '\0');
 }
 
 bool model_limits_ttl(const struct contract_model *model, const struct contract_schedule *schedule)
 {
-    return model->rules >= 6 && schedule != NULL &&
+    return model->rules >= 6 && schedule != nullptr &&
            (model_is_notifier(model, schedule) || schedule->notifier_state[0] != '\0');
 }
 
 static bool is_name_of_job(const struct contract_model *model, const struct contract_schedule *schedule, const char *id)
 {
-    if (model->rules >= 6 && model_schedules_of(model, id).n > (schedule != NULL ? 1u : 0u)) {
+    if (model->rules >= 6 && model_schedules_of(model, id).n > (schedule != nullptr ? 1u : 0u)) {
         return true;
     }
-    return schedule != NULL &&
+    return schedule != nullptr &&
            (schedule->has_timetable || schedule->n_runs > 0 || schedule->n_firings > 0 ||
             (model->rules >= 6 && (schedule->has_policy || schedule->rolling.constraints.job[0] != '\0')));
 }
@@ -575,7 +575,7 @@ static void store_state(const struct contract_model *model, struct contract_sche
                         const struct contract_command *command, struct contract_answer *answer)
 {
     const struct contract_run *run = model_run(schedule, command->token);
-    if (run == NULL || !run->has_slot || !has_notifier_state(model, schedule)) {
+    if (run == nullptr || !run->has_slot || !has_notifier_state(model, schedule)) {
         answer->code = "lock_lost";
     } else if (command->body.holder[0] != '\0' && !model_text_equal(command->body.holder, run->body.holder)) {
         answer->code = "forbidden";
@@ -596,7 +596,7 @@ void model_put_notifier(struct contract_model *model, const struct contract_comm
         answer->repeated = true;
     } else if (is_name_of_job(model, schedule, command->name)) {
         answer->code = "name_in_use";
-    } else if (model->no_growth && schedule == NULL) {
+    } else if (model->no_growth && schedule == nullptr) {
         answer->code = "capacity";
     } else {
         schedule = model_schedule_make(model, command->name);
@@ -640,7 +640,7 @@ static int64_t when_declarers_left(const struct contract_model *model, const str
 bool contract_model_hostless(const struct contract_model *model, const char *id, int64_t *since_wall_ms)
 {
     const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, id);
-    if (schedule == NULL || !schedule->has_timetable || !model_has_only_agents(model, schedule)) {
+    if (schedule == nullptr || !schedule->has_timetable || !model_has_only_agents(model, schedule)) {
         return false;
     }
     *since_wall_ms = later(schedule->timetable.hostless_wall_ms, when_declarers_left(model, schedule));
@@ -661,14 +661,14 @@ bool contract_model_hostless(const struct contract_model *model, const char *id,
 bool contract_model_drain(const struct contract_model *model, const char *host, struct contract_freeze *drain)
 {
     const struct contract_freeze *found = model_drain(model, host);
-    if (found != NULL) {
+    if (found != nullptr) {
         *drain = *found;
     }
-    return found != NULL;
+    return found != nullptr;
 }
 
 const char *contract_model_notifier(const struct contract_model *model, const char *id)
 {
     const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, id);
-    return has_notifier_state(model, schedule) ? schedule->notifier_state : NULL;
+    return has_notifier_state(model, schedule) ? schedule->notifier_state : nullptr;
 }

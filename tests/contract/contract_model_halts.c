@@ -33,7 +33,7 @@ static bool is_missed_by(const struct contract_model *model, const struct contra
 static void add_failed(struct causes *causes, const struct contract_schedule *schedule)
 {
     causes->n_failed++;
-    if (causes->failed == NULL || strcmp(schedule->id, causes->failed->id) < 0) {
+    if (causes->failed == nullptr || strcmp(schedule->id, causes->failed->id) < 0) {
         causes->failed = schedule;
     }
 }
@@ -42,7 +42,7 @@ static void add_absent(const struct contract_model *model, struct causes *causes
                        const struct contract_schedule *member)
 {
     const struct contract_schedule *first = causes->absent;
-    if (first == NULL || (is_down(model, member) != is_down(model, first) ? is_down(model, member)
+    if (first == nullptr || (is_down(model, member) != is_down(model, first) ? is_down(model, member)
                                                                           : strcmp(member->id, first->id) < 0)) {
         causes->absent = member;
     }
@@ -81,7 +81,7 @@ static struct causes causes_in_job(const struct contract_model *model, const str
             add_absent(model, &causes, all.at[i]);
         }
     }
-    causes.failed = causes.n_failed > in_force->max_failures ? causes.failed : NULL;
+    causes.failed = causes.n_failed > in_force->max_failures ? causes.failed : nullptr;
     return causes;
 }
 
@@ -119,22 +119,22 @@ static struct causes causes_in_group(const struct contract_model *model, const s
  * version 6 an absent host blocks it too. */
 static const char *refuse_for(const struct contract_model *model, struct causes causes, struct contract_answer *answer)
 {
-    if (causes.failed != NULL && !causes.has_holder_failed) {
+    if (causes.failed != nullptr && !causes.has_holder_failed) {
         return model_block(answer, (struct model_obstacle){"halt", model_job_of(model, causes.failed->id),
                                                            causes.failed->rolling.halt.holder});
     }
-    if (causes.absent != NULL && (!causes.has_holder_failed || model->rules < 6)) {
+    if (causes.absent != nullptr && (!causes.has_holder_failed || model->rules < 6)) {
         return model_block(answer, (struct model_obstacle){"host_down", model_job_of(model, causes.absent->id),
                                                            model_host_of(causes.absent)});
     }
-    return NULL;
+    return nullptr;
 }
 
 const char *model_refuse_halted(const struct contract_model *model, const struct model_turn *turn,
                                 struct contract_answer *answer)
 {
     const char *refusal = refuse_for(model, causes_in_job(model, turn), answer);
-    return refusal != NULL ? refusal : refuse_for(model, causes_in_group(model, turn), answer);
+    return refusal != nullptr ? refusal : refuse_for(model, causes_in_group(model, turn), answer);
 }
 
 /* ---- beginning and ending ---- */
@@ -179,7 +179,7 @@ void model_begin_halt(struct contract_model *model, struct contract_schedule *sc
     }
     const struct contract_occurrence *occurrence = model_occurrence(schedule, run->body.occurrence);
     halt->token = run->token;
-    halt->reason = occurrence != NULL && occurrence->is_stopped ? "stopped" : model_reason_of(run);
+    halt->reason = occurrence != nullptr && occurrence->is_stopped ? "stopped" : model_reason_of(run);
     model_text(halt->holder, run->body.holder);
     model_text(halt->group, run->group);
     if (begins) {

@@ -7,7 +7,7 @@ enum { DAY_S = 24 * 3600 };
 
 static bool character(const char **at, const char *any_of)
 {
-    if (**at == '\0' || strchr(any_of, **at) == NULL) {
+    if (**at == '\0' || strchr(any_of, **at) == nullptr) {
         return false;
     }
     (*at)++;
@@ -99,7 +99,7 @@ static bool read_clock(const char **at, int64_t *s, int64_t *unit_s)
         int64_t unit_s;
     } forms[] = {{"aa:bb:cc", 1}, {"aabbcc", 1}, {"aa:bb", 60}, {"aabb", 60}, {"aa", 3600}};
     int64_t n[3];
-    for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+    for (size_t i = 0; i < _Countof(forms); i++) {
         if (shape(at, forms[i].form, n)) {
             *s = n[0] * 3600 + n[1] * 60 + n[2];
             *unit_s = forms[i].unit_s;

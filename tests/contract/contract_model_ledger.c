@@ -50,12 +50,12 @@ struct contract_firing_answer model_ledger_answer(const struct contract_schedule
     struct contract_firing_answer answer = {.firing = *firing};
     const struct contract_run *run = model_run((struct contract_schedule *)schedule, firing->token);
     if (model_firing_is(firing, "running")) {
-        answer.firing.reason = NULL;
+        answer.firing.reason = nullptr;
     }
-    model_text(answer.message, run == NULL ? "" : run->report.message);
+    model_text(answer.message, run == nullptr ? "" : run->report.message);
     const struct contract_firing_answer *note = &schedule->timetable.note;
     if (note->message[0] != '\0' && note->firing.planned_s == firing->planned_s &&
-        note->firing.trigger == firing->trigger && answer.firing.reason != NULL &&
+        note->firing.trigger == firing->trigger && answer.firing.reason != nullptr &&
         model_text_equal(note->firing.reason, firing->reason)) {
         model_text(answer.message, note->message);
     }
@@ -75,7 +75,7 @@ bool contract_model_firing(const struct contract_model *model, const char *id, s
                            struct contract_firing_answer *firing)
 {
     const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, id);
-    if (schedule == NULL || position >= schedule->n_firings) {
+    if (schedule == nullptr || position >= schedule->n_firings) {
         return false;
     }
     *firing = model_ledger_read(model, schedule, &schedule->firings[position]);
@@ -92,7 +92,7 @@ struct contract_firing *model_ledger_at(struct contract_schedule *schedule, int6
             return firing;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct contract_firing *model_ledger_granted(const struct contract_schedule *schedule, int64_t planned_s)
@@ -103,7 +103,7 @@ const struct contract_firing *model_ledger_granted(const struct contract_schedul
             return firing;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct contract_firing *model_ledger_range_around(struct contract_schedule *schedule, int64_t planned_s)
@@ -114,14 +114,14 @@ struct contract_firing *model_ledger_range_around(struct contract_schedule *sche
             return firing;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct contract_firing *model_ledger_find(struct contract_schedule *schedule, const char *occurrence)
 {
     struct contract_instant instant = contract_instant_read(occurrence);
     if (instant.is_valid) {
-        return instant.ns == 0 ? model_ledger_at(schedule, instant.s) : NULL;
+        return instant.ns == 0 ? model_ledger_at(schedule, instant.s) : nullptr;
     }
     for (size_t i = 0; i < schedule->n_firings; i++) {
         char name[CONTRACT_TEXT];
@@ -132,7 +132,7 @@ struct contract_firing *model_ledger_find(struct contract_schedule *schedule, co
             }
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Lists the records whose local time is compared with that of the instant in `facts`, newest first, and returns
@@ -165,7 +165,7 @@ struct contract_firing *model_ledger_superseding(struct contract_schedule *sched
             return list[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct contract_firing *model_ledger_twin(struct contract_schedule *schedule, const struct contract_facts *facts)
@@ -179,7 +179,7 @@ struct contract_firing *model_ledger_twin(struct contract_schedule *schedule, co
             return list[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool is_newer(const struct contract_firing *a, const struct contract_firing *b)
@@ -191,7 +191,7 @@ static bool is_newer(const struct contract_firing *a, const struct contract_firi
 
 struct contract_firing *model_ledger_add(struct contract_schedule *schedule, const struct contract_firing *firing)
 {
-    REQUIRE(schedule->n_firings < sizeof schedule->firings / sizeof schedule->firings[0]);
+    REQUIRE(schedule->n_firings < _Countof(schedule->firings));
     size_t at = schedule->n_firings++;
     for (; at > 0 && !is_newer(&schedule->firings[at - 1], firing); at--) {
         schedule->firings[at] = schedule->firings[at - 1];
@@ -264,7 +264,7 @@ static const struct contract_run *newest_run(const struct contract_schedule *sch
             return run;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool is_running(const struct contract_run *run)
@@ -274,7 +274,7 @@ static bool is_running(const struct contract_run *run)
 
 static void attribute(struct contract_firing *firing, const struct contract_run *run)
 {
-    if (run == NULL) {
+    if (run == nullptr) {
         return;
     }
     firing->token = run->token;
@@ -288,32 +288,32 @@ static void attribute(struct contract_firing *firing, const struct contract_run 
 
 static bool is_failure(const char *reason)
 {
-    return reason != NULL &&
-           strstr("exit_code holder_lost revoked interrupted max_runtime stopped unverified", reason) != NULL;
+    return reason != nullptr &&
+           strstr("exit_code holder_lost revoked interrupted max_runtime stopped unverified", reason) != nullptr;
 }
 
 const char *model_reason_of(const struct contract_run *run)
 {
-    if (run != NULL && run->outcome == CONTRACT_REVOKED) {
+    if (run != nullptr && run->outcome == CONTRACT_REVOKED) {
         return "revoked";
     }
-    if (run != NULL && (run->outcome == CONTRACT_FAILED || run->late_outcome == CONTRACT_FAILED)) {
-        return run->report.failure != NULL ? run->report.failure : "exit_code";
+    if (run != nullptr && (run->outcome == CONTRACT_FAILED || run->late_outcome == CONTRACT_FAILED)) {
+        return run->report.failure != nullptr ? run->report.failure : "exit_code";
     }
     bool is_unverified =
-        run != NULL && run->report.failure != NULL && model_text_equal(run->report.failure, "unverified");
+        run != nullptr && run->report.failure != nullptr && model_text_equal(run->report.failure, "unverified");
     return is_unverified ? "unverified" : "holder_lost";
 }
 
 static bool is_miss(const char *reason)
 {
-    return reason != NULL && !is_failure(reason);
+    return reason != nullptr && !is_failure(reason);
 }
 
 /* Whether the holder released the run with `reason=returned`, which the Raft log encodes as nobody_asked. */
 bool model_run_was_returned(const struct contract_run *run)
 {
-    return run != NULL && run->report.failure != NULL && model_text_equal(run->report.failure, "nobody_asked");
+    return run != nullptr && run->report.failure != nullptr && model_text_equal(run->report.failure, "nobody_asked");
 }
 
 static bool is_any(const struct contract_run *run)
@@ -326,13 +326,13 @@ static bool is_any(const struct contract_run *run)
  * from feature version 5 on. `run` is NULL if that run is no longer kept. */
 static const char *reason_after(const struct contract_firing *firing, const struct contract_run *run)
 {
-    if (run != NULL && (run->report.has_exit_code || run->report.message[0] != '\0')) {
+    if (run != nullptr && (run->report.has_exit_code || run->report.message[0] != '\0')) {
         return "could_not_start";
     }
-    if (strstr("nobody_asked drained skipped", firing->reason) == NULL) {
+    if (strstr("nobody_asked drained skipped", firing->reason) == nullptr) {
         return firing->reason;
     }
-    if (run == NULL) {
+    if (run == nullptr) {
         return "could_not_start";
     }
     int64_t resumed_wall_ms = run->ended_wall_ms - (int64_t)(run->ended_ms - run->granted_ms);
@@ -350,7 +350,7 @@ static void record_decline(struct contract_schedule *schedule, struct contract_f
 {
     const char *stronger =
         model_text_equal(report->failure, "skipped") ? "could_not_start declined service_down" : "could_not_start";
-    if (firing->reason == NULL || strstr(stronger, firing->reason) == NULL ||
+    if (firing->reason == nullptr || strstr(stronger, firing->reason) == nullptr ||
         model_is_skip_in_stage(schedule, report->failure)) {
         firing->reason = report->failure;
         model_ledger_explain(schedule, firing, report->message);
@@ -359,7 +359,7 @@ static void record_decline(struct contract_schedule *schedule, struct contract_f
 
 static bool is_skipped(const struct contract_firing *firing)
 {
-    return firing->reason != NULL && model_text_equal(firing->reason, "skipped");
+    return firing->reason != nullptr && model_text_equal(firing->reason, "skipped");
 }
 
 bool model_ledger_skip_closes(const struct contract_schedule *schedule, const struct contract_firing *firing)
@@ -377,7 +377,7 @@ static void settle_unattempted(struct contract_model *model, struct contract_sch
     attribute(firing, &(struct contract_run){0});
     bool was_missed = model_firing_is(firing, "missed") || firing->was_missed;
     bool is_missed = was_missed || model_ledger_is_over(model, schedule, firing);
-    bool has_declined = newest != NULL && is_miss(newest->report.failure) && !model_run_was_returned(newest);
+    bool has_declined = newest != nullptr && is_miss(newest->report.failure) && !model_run_was_returned(newest);
     if (is_stopped) {
         firing->reason = is_skipped(firing)                         ? "skipped"
                          : model_is_drained_member(model, schedule) ? "drained"
@@ -388,7 +388,7 @@ static void settle_unattempted(struct contract_model *model, struct contract_sch
         is_missed |= model_ledger_skip_closes(schedule, firing);
     } else if (model->rules < 5 || !is_miss(firing->reason)) {
         firing->reason = "could_not_start";
-    } else if (was_missed || (newest != NULL && newest->acquired_wall_ms >= firing->window_end_ms)) {
+    } else if (was_missed || (newest != nullptr && newest->acquired_wall_ms >= firing->window_end_ms)) {
         is_missed = was_missed || !schedule->has_timetable;
     } else if (has_declined) {
         record_decline(schedule, firing, &newest->report);
@@ -419,7 +419,7 @@ static void share_success(struct contract_model *model, struct contract_schedule
         if (!model_firing_is(at, "succeeded") && model_shares_run(schedule, name, at)) {
             at->attempts = at->attempts > 0 ? at->attempts : 1;
             at->is_claimed = false;
-            at->reason = NULL;
+            at->reason = nullptr;
             attribute(at, success);
             model_ledger_enter(model, schedule, at, "succeeded");
         }
@@ -430,47 +430,47 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
                          struct contract_firing *firing)
 {
     char name[CONTRACT_TEXT];
-    if (firing == NULL) {
+    if (firing == nullptr) {
         return;
     }
     contract_firing_name(firing, name);
     const struct contract_occurrence *occurrence = model_occurrence(schedule, name);
-    const struct contract_run *presumed = firing->is_unreported ? model_run(schedule, firing->token) : NULL;
-    if (presumed != NULL && presumed->late_outcome != CONTRACT_NOTHING && occurrence != NULL) {
+    const struct contract_run *presumed = firing->is_unreported ? model_run(schedule, firing->token) : nullptr;
+    if (presumed != nullptr && presumed->late_outcome != CONTRACT_NOTHING && occurrence != nullptr) {
         withdraw_success(schedule, firing, name);
     }
     if (model_firing_is(firing, "succeeded")) {
         bool was_given_back =
-            occurrence != NULL && occurrence->has_succeeded && occurrence->attempts < firing->attempts;
+            occurrence != nullptr && occurrence->has_succeeded && occurrence->attempts < firing->attempts;
         firing->attempts = was_given_back ? occurrence->attempts : firing->attempts;
         return;
     }
     const struct contract_run *success = newest_run(schedule, name, model_run_has_closed);
     const struct contract_run *running = newest_run(schedule, name, is_running);
-    if (occurrence == NULL && success == NULL) {
+    if (occurrence == nullptr && success == nullptr) {
         return;
     }
-    bool is_claimed = running != NULL && running->is_unconfirmed;
-    firing->attempts = occurrence == NULL ? firing->attempts : occurrence->attempts - is_claimed;
+    bool is_claimed = running != nullptr && running->is_unconfirmed;
+    firing->attempts = occurrence == nullptr ? firing->attempts : occurrence->attempts - is_claimed;
     firing->is_claimed = false;
-    if (firing->attempts == 0 && (success != NULL || occurrence->has_succeeded || (running != NULL && !is_claimed))) {
+    if (firing->attempts == 0 && (success != nullptr || occurrence->has_succeeded || (running != nullptr && !is_claimed))) {
         firing->attempts = 1; /* the occurrence memory was cleared since the grant */
     }
-    if (success != NULL || occurrence->has_succeeded) {
-        firing->reason = NULL;
+    if (success != nullptr || occurrence->has_succeeded) {
+        firing->reason = nullptr;
         attribute(firing, success);
         model_ledger_enter(model, schedule, firing, "succeeded");
         share_success(model, schedule, name, success);
     } else if (is_claimed) {
         firing->is_claimed = true;
         firing->is_given_up = false;
-    } else if (running != NULL) {
-        firing->reason = model->rules >= 5 && is_miss(firing->reason) ? firing->reason : NULL;
+    } else if (running != nullptr) {
+        firing->reason = model->rules >= 5 && is_miss(firing->reason) ? firing->reason : nullptr;
         attribute(firing, running);
         model_ledger_enter(model, schedule, firing, "running");
     } else if (firing->attempts > 0) {
         const struct contract_run *last = newest_run(schedule, name, model_run_counts);
-        firing->reason = last != NULL || !is_failure(firing->reason) ? model_reason_of(last) : firing->reason;
+        firing->reason = last != nullptr || !is_failure(firing->reason) ? model_reason_of(last) : firing->reason;
         firing->reason = occurrence->is_stopped ? "stopped" : firing->reason;
         attribute(firing, last);
         bool is_failed = occurrence->is_stopped || firing->attempts >= model_attempts_allowed(model, schedule) ||
@@ -534,7 +534,7 @@ static void collapse_misses(struct contract_model *model, struct contract_schedu
 /* Returns the record to evict if more than `most` records have the given `is_ahead`, or else NULL. */
 static struct contract_firing *surplus(struct contract_schedule *schedule, bool is_ahead, size_t most)
 {
-    struct contract_firing *next = NULL;
+    struct contract_firing *next = nullptr;
     size_t n = 0;
     for (size_t i = 0; i < schedule->n_firings; i++) {
         struct contract_firing *firing = &schedule->firings[i];
@@ -542,13 +542,13 @@ static struct contract_firing *surplus(struct contract_schedule *schedule, bool 
             continue;
         }
         n++;
-        if (next == NULL || (is_ahead ? firing->token - 1 <= next->token - 1
+        if (next == nullptr || (is_ahead ? firing->token - 1 <= next->token - 1
                                       : model_firing_is_closed(firing) || !model_firing_is_closed(next))) {
             next = firing;
         }
     }
     if (n <= most) {
-        return NULL;
+        return nullptr;
     }
     struct contract_firing *last = &schedule->firings[schedule->n_firings - 1];
     /* The oldest record goes first, even if it is ahead. */
@@ -562,8 +562,8 @@ void model_ledger_tidy(struct contract_model *model, struct contract_schedule *s
     for (size_t i = 0; i < schedule->n_firings; i++) {
         schedule->firings[i].has_moved = false;
     }
-    while ((firing = surplus(schedule, false, CONTRACT_FIRINGS)) != NULL ||
-           (firing = surplus(schedule, true, CONTRACT_AHEAD_FIRINGS)) != NULL) {
+    while ((firing = surplus(schedule, false, CONTRACT_FIRINGS)) != nullptr ||
+           (firing = surplus(schedule, true, CONTRACT_AHEAD_FIRINGS)) != nullptr) {
         model_ledger_remove(schedule, firing);
         model->counts.firings_dropped++;
     }

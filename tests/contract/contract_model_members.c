@@ -9,13 +9,13 @@
 struct contract_rolling contract_model_rolling(const struct contract_model *model, const char *id)
 {
     const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, id);
-    return schedule != NULL ? schedule->rolling : (struct contract_rolling){.is_member = false};
+    return schedule != nullptr ? schedule->rolling : (struct contract_rolling){.is_member = false};
 }
 
 const char *model_job_of(const struct contract_model *model, const char *id)
 {
     const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, id);
-    return schedule != NULL && schedule->rolling.constraints.job[0] != '\0' ? schedule->rolling.constraints.job : id;
+    return schedule != nullptr && schedule->rolling.constraints.job[0] != '\0' ? schedule->rolling.constraints.job : id;
 }
 
 const char *model_host_of(const struct contract_schedule *member)
@@ -25,10 +25,10 @@ const char *model_host_of(const struct contract_schedule *member)
 
 static struct contract_schedule *next_of_job(const struct contract_model *model, const char *job, const char *after)
 {
-    const struct contract_schedule *next = NULL;
+    const struct contract_schedule *next = nullptr;
     for (const struct contract_schedule *at = model->schedules; at < model->schedules + CONTRACT_SCHEDULES; at++) {
         if (at->rolling.constraints.job[0] != '\0' && model_text_equal(at->rolling.constraints.job, job) &&
-            strcmp(at->id, after) > 0 && (next == NULL || strcmp(at->id, next->id) < 0)) {
+            strcmp(at->id, after) > 0 && (next == nullptr || strcmp(at->id, next->id) < 0)) {
             next = at;
         }
     }
@@ -38,7 +38,7 @@ static struct contract_schedule *next_of_job(const struct contract_model *model,
 struct model_schedules model_members(const struct contract_model *model, const char *job)
 {
     struct model_schedules members = {.n = 0};
-    for (struct contract_schedule *at = next_of_job(model, job, ""); at != NULL; at = next_of_job(model, job, at->id)) {
+    for (struct contract_schedule *at = next_of_job(model, job, ""); at != nullptr; at = next_of_job(model, job, at->id)) {
         if (at->rolling.is_member) {
             members.at[members.n++] = at;
         }
@@ -49,8 +49,8 @@ struct model_schedules model_members(const struct contract_model *model, const c
 struct model_schedules model_schedules_of(const struct contract_model *model, const char *job)
 {
     struct model_schedules all = {.at = {model_schedule((struct contract_model *)model, job)}};
-    all.n = all.at[0] != NULL;
-    for (struct contract_schedule *at = next_of_job(model, job, ""); at != NULL; at = next_of_job(model, job, at->id)) {
+    all.n = all.at[0] != nullptr;
+    for (struct contract_schedule *at = next_of_job(model, job, ""); at != nullptr; at = next_of_job(model, job, at->id)) {
         all.at[all.n++] = at;
     }
     return all;
@@ -74,7 +74,7 @@ bool model_is_idle_job(const struct contract_model *model, const char *id)
 
 bool model_is_drained_member(const struct contract_model *model, const struct contract_schedule *schedule)
 {
-    return schedule->rolling.is_member && model_drain(model, model_host_of(schedule)) != NULL;
+    return schedule->rolling.is_member && model_drain(model, model_host_of(schedule)) != nullptr;
 }
 
 /* Before feature version 6, only an agent that is down makes its member absent, not one that stopped cleanly. */
@@ -84,9 +84,9 @@ bool model_is_absent(const struct contract_model *model, const struct contract_s
         return false;
     }
     const char *host = model_host_of(member);
-    const struct agent_filter missed = {.job = member->id, .host = host, .state = model->rules >= 6 ? NULL : "down"};
+    const struct agent_filter missed = {.job = member->id, .host = host, .state = model->rules >= 6 ? nullptr : "down"};
     return model_count_agents(model, missed) > 0 && !model_is_agent(model, member->id, host) &&
-           model_drain(model, host) == NULL && !model_is_rebooting(model, host);
+           model_drain(model, host) == nullptr && !model_is_rebooting(model, host);
 }
 
 /* ---- in force ---- */
@@ -161,7 +161,7 @@ static struct contract_constraints merge(const struct contract_model *model, con
     }
     bool needs_agent = is_run_by_agents(model, careful.job);
     bool is_alone = true;
-    for (const struct contract_schedule *at = next_of_job(model, careful.job, ""); at != NULL;
+    for (const struct contract_schedule *at = next_of_job(model, careful.job, ""); at != nullptr;
          at = next_of_job(model, careful.job, at->id)) {
         const struct contract_constraints *stated = &at->rolling.constraints;
         if (at->rolling.is_member || model_live(at) > 0) {
@@ -193,7 +193,7 @@ struct contract_constraints contract_model_in_force(const struct contract_model 
 bool model_is_in_rolling_job(const struct contract_model *model, const char *id)
 {
     bool is_rolling = contract_model_rolling(model, id).constraints.job[0] != '\0';
-    for (const struct contract_schedule *at = next_of_job(model, id, ""); at != NULL;
+    for (const struct contract_schedule *at = next_of_job(model, id, ""); at != nullptr;
          at = next_of_job(model, id, at->id)) {
         is_rolling |= at->rolling.is_member || model_live(at) > 0;
     }
@@ -203,13 +203,13 @@ bool model_is_in_rolling_job(const struct contract_model *model, const char *id)
 const struct contract_policy *model_policy_of(const struct contract_model *model,
                                               const struct contract_schedule *schedule)
 {
-    if (schedule == NULL) {
-        return NULL;
+    if (schedule == nullptr) {
+        return nullptr;
     }
     const char *name = schedule->rolling.constraints.job;
-    const struct contract_schedule *job = name[0] == '\0' ? NULL : model_schedule((struct contract_model *)model, name);
-    const struct contract_schedule *owner = job != NULL && job->has_policy ? job : schedule;
-    return owner->has_policy ? &owner->policy : NULL;
+    const struct contract_schedule *job = name[0] == '\0' ? nullptr : model_schedule((struct contract_model *)model, name);
+    const struct contract_schedule *owner = job != nullptr && job->has_policy ? job : schedule;
+    return owner->has_policy ? &owner->policy : nullptr;
 }
 
 static size_t length_of_texts(const struct contract_constraints *constraints)
@@ -233,7 +233,7 @@ struct model_turn model_turn_begin(const struct contract_model *model, const str
         .command = command, .in_force = merge(model, command->name, &own), .report = stored.report};
     const struct contract_policy *policy =
         model_policy_of(model, model_schedule((struct contract_model *)model, command->name));
-    model_text(turn.group, policy != NULL && policy->group[0] != '\0' ? policy->group : turn.in_force.group);
+    model_text(turn.group, policy != nullptr && policy->group[0] != '\0' ? policy->group : turn.in_force.group);
     return turn;
 }
 
@@ -333,7 +333,7 @@ static const char *invalid_field(const struct contract_command *command, const s
     char id[2 * CONTRACT_TEXT];
     (void)snprintf(id, sizeof id, "%s@%s", stated->job, command->body.holder);
     if (stated->job[0] == '\0') {
-        return stored->job[0] != '\0' ? "job" : NULL;
+        return stored->job[0] != '\0' ? "job" : nullptr;
     }
     if (!model_text_equal(id, command->name)) {
         return "job";
@@ -351,14 +351,14 @@ static const char *invalid_field(const struct contract_command *command, const s
     if (stated->stage > CONTRACT_STAGE_MAX) {
         return "stage";
     }
-    return stated->pause_ms > 7 * CONTRACT_DAY_MS ? "pause_ms" : NULL;
+    return stated->pause_ms > 7 * CONTRACT_DAY_MS ? "pause_ms" : nullptr;
 }
 
 void model_provide_group(struct contract_model *model, const char *name)
 {
-    if (name[0] != '\0' && model_group(model, name) == NULL) {
+    if (name[0] != '\0' && model_group(model, name) == nullptr) {
         struct contract_group *group = model_group(model, "");
-        REQUIRE(group != NULL);
+        REQUIRE(group != nullptr);
         *group = (struct contract_group){.slots = 1, .is_implicit = true};
         model_text(group->name, name);
     }
@@ -399,20 +399,20 @@ bool model_state_constraints(struct contract_model *model, const struct contract
         return false;
     }
     answer->field = invalid_field(command, &stored.constraints);
-    if (answer->field != NULL) {
+    if (answer->field != nullptr) {
         answer->code = "invalid_field";
         return false;
     }
     if (model_is_private(model, command)) {
         return false;
     }
-    if (!has_job && schedule != NULL && model_others_state_otherwise(model, schedule, command)) {
+    if (!has_job && schedule != nullptr && model_others_state_otherwise(model, schedule, command)) {
         fill_gaps(&wanted, &stored.constraints);
     }
     if (are_equal(&wanted, &stored.constraints) && stored.is_member == has_job && !stored.is_placeholder) {
         return has_job ? model_follow(model, schedule) : model_drop_placeholder(model, command->name);
     }
-    bool needs_group = wanted.group[0] != '\0' && model_group(model, wanted.group) == NULL;
+    bool needs_group = wanted.group[0] != '\0' && model_group(model, wanted.group) == nullptr;
     if (model->no_growth && (needs_group || length_of_texts(&wanted) > length_of_texts(&stored.constraints))) {
         answer->code = "capacity";
         return false;

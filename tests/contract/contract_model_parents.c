@@ -26,7 +26,7 @@ static bool stands_in_for(const struct contract_firing *record, int64_t instant_
  * follows only a rerun of the parent. */
 static bool precedes_child(const struct contract_firing *record, struct question question)
 {
-    return question.child != NULL && stands_in_for(record, question.instant_s) &&
+    return question.child != nullptr && stands_in_for(record, question.instant_s) &&
            record->trigger < question.child->trigger && (question.child->rerun_of_s == 0 || record->rerun_of_s != 0);
 }
 
@@ -44,7 +44,7 @@ static const struct contract_firing *record_of(const struct contract_model *mode
         }
     }
     const struct contract_firing *record = model_ledger_at(schedule, question.instant_s);
-    return record != NULL ? record : model_ledger_range_around(schedule, question.instant_s);
+    return record != nullptr ? record : model_ledger_range_around(schedule, question.instant_s);
 }
 
 /* Whether a trigger that stands in for the instant has succeeded. If `record` is a trigger, only newer ones count.
@@ -53,7 +53,7 @@ static bool was_made_up_for(const struct contract_schedule *schedule, const stru
                             int64_t instant_s)
 {
     const struct contract_firing *end =
-        record != NULL && record->trigger != 0 ? record : schedule->firings + schedule->n_firings;
+        record != nullptr && record->trigger != 0 ? record : schedule->firings + schedule->n_firings;
     for (const struct contract_firing *at = schedule->firings; at < end; at++) {
         if (stands_in_for(at, instant_s) && model_firing_is(at, "succeeded")) {
             return true;
@@ -84,8 +84,8 @@ static bool has_joined_since(const struct contract_schedule *member, int64_t ins
 static bool is_locked(struct contract_schedule *schedule, const struct contract_firing *record, int64_t instant_s)
 {
     for (const struct contract_run *run = schedule->runs; run < schedule->runs + schedule->n_runs; run++) {
-        const struct contract_firing *of = run->has_slot ? model_ledger_find(schedule, run->body.occurrence) : NULL;
-        if (of != NULL &&
+        const struct contract_firing *of = run->has_slot ? model_ledger_find(schedule, run->body.occurrence) : nullptr;
+        if (of != nullptr &&
             (of == record || (instant_s != 0 && (of->trigger == 0 ? of->planned_s : of->rerun_of_s) == instant_s))) {
             return true;
         }
@@ -95,8 +95,8 @@ static bool is_locked(struct contract_schedule *schedule, const struct contract_
 
 static enum verdict verdict_of(const struct contract_firing *record)
 {
-    if (record == NULL || !(model_firing_is(record, "open") || model_firing_is(record, "missed"))) {
-        return record != NULL && model_firing_is(record, "succeeded") ? SUCCEEDED : PENDING;
+    if (record == nullptr || !(model_firing_is(record, "open") || model_firing_is(record, "missed"))) {
+        return record != nullptr && model_firing_is(record, "succeeded") ? SUCCEEDED : PENDING;
     }
     return model_text_equal(record->reason, "skipped")   ? SKIPPED
            : model_text_equal(record->reason, "frozen")  ? FROZEN
@@ -109,7 +109,7 @@ static bool is_left_to_pause(const struct contract_model *model, const struct co
                              const struct contract_firing *record)
 {
     bool is_paused = model_has_host_pause(model, member);
-    return record == NULL
+    return record == nullptr
                ? is_paused
                : record->attempts == 0 && !record->is_forced && (is_paused || model_firing_is_host_paused(record));
 }
@@ -121,9 +121,9 @@ static enum verdict judge_schedule(struct contract_model *model, struct contract
     int64_t instant_s = question.instant_s;
     const struct contract_firing *record = record_of(model, schedule, question);
     bool is_unrecorded =
-        model->rules >= 6 && record == NULL && schedule->has_timetable && schedule->timetable.next_s > instant_s;
+        model->rules >= 6 && record == nullptr && schedule->has_timetable && schedule->timetable.next_s > instant_s;
     enum verdict verdict = was_made_up_for(schedule, record, instant_s) ? SUCCEEDED : verdict_of(record);
-    bool is_superseded = record != NULL && record->is_excused;
+    bool is_superseded = record != nullptr && record->is_excused;
     if (verdict != SUCCEEDED && (is_unrecorded || is_superseded) && has_later_success(schedule, instant_s)) {
         model->counts.parents_unrecorded++;
         verdict = SUCCEEDED;
@@ -131,7 +131,7 @@ static enum verdict judge_schedule(struct contract_model *model, struct contract
         model->counts.parents_joined += !is_excused;
         verdict = DRAINED;
     }
-    model->counts.parents_by_trigger += record != NULL && precedes_child(record, question);
+    model->counts.parents_by_trigger += record != nullptr && precedes_child(record, question);
     if (model->rules >= 6 && verdict != PENDING &&
         (verdict == DRAINED ? model_live(schedule) > 0 : is_locked(schedule, record, instant_s))) {
         model->counts.parents_locked++;
@@ -171,7 +171,7 @@ static struct judgement judge_members(struct contract_model *model, const char *
 static struct judgement judge_parent(struct contract_model *model, const char *id, struct question question)
 {
     struct contract_schedule *plain = model_schedule(model, id);
-    if (!model_has_timetabled_member(model, id) && (plain == NULL || !plain->has_timetable)) {
+    if (!model_has_timetabled_member(model, id) && (plain == nullptr || !plain->has_timetable)) {
         return (struct judgement){.verdict = PENDING};
     }
     if (model_members(model, id).n == 0) {
@@ -179,7 +179,7 @@ static struct judgement judge_parent(struct contract_model *model, const char *i
     }
     /* Paused hosts count only if the whole job is paused, or if no other host takes part. */
     struct question of_others = question;
-    of_others.omits_paused_hosts = model_freeze_of(model, id) == NULL;
+    of_others.omits_paused_hosts = model_freeze_of(model, id) == nullptr;
     const struct judgement others = judge_members(model, id, of_others);
     return others.verdict >= SUCCEEDED ? others : judge_members(model, id, question);
 }
@@ -190,18 +190,18 @@ static bool came_due_in_pause(struct contract_model *model, const struct model_t
                               int64_t instant_s)
 {
     struct contract_schedule *child = model_schedule(model, turn->command->name);
-    const struct contract_firing *record = child == NULL ? NULL : model_ledger_find(child, turn->occurrence);
+    const struct contract_firing *record = child == nullptr ? nullptr : model_ledger_find(child, turn->occurrence);
     const struct contract_freeze *pause = model_freeze_of(model, paused_id);
     int64_t due_s = turn->command->parents.at_s;
-    return due_s == instant_s || (pause != NULL && pause->created_wall_ms / 1000 <= due_s) ||
-           (record != NULL && record->reason != NULL && model_text_equal(record->reason, "frozen") &&
+    return due_s == instant_s || (pause != nullptr && pause->created_wall_ms / 1000 <= due_s) ||
+           (record != nullptr && record->reason != nullptr && model_text_equal(record->reason, "frozen") &&
             !record->is_paused_later);
 }
 
 static int64_t reference_of(const struct model_turn *turn, const struct contract_firing *trigger)
 {
     struct contract_instant instant = contract_instant_read(turn->occurrence);
-    if (trigger != NULL) {
+    if (trigger != nullptr) {
         return trigger->rerun_of_s != 0 ? trigger->rerun_of_s : trigger->planned_s;
     }
     return instant.is_valid ? instant.s : turn->command->parents.at_s;
@@ -216,7 +216,7 @@ const char *model_refuse_for_parents(struct contract_model *model, const struct 
     if (turn->in_force.after[0] != '\0' && (!facts->is_current || facts->at_s != reference_of(turn, trigger))) {
         return "not_ready";
     }
-    const char *refusal = NULL;
+    const char *refusal = nullptr;
     bool is_pending = false;
     size_t n = 0;
     for (const char *line = turn->in_force.after; *line != '\0'; line = strchr(line, '\n') + 1) {
@@ -224,7 +224,7 @@ const char *model_refuse_for_parents(struct contract_model *model, const struct 
         memcpy(parent, line, strcspn(line, "\n"));
         REQUIRE(n < CONTRACT_PARENTS);
         const struct question question = {.instant_s = facts->instants_s[n++],
-                                          .child = model->rules >= 6 ? trigger : NULL};
+                                          .child = model->rules >= 6 ? trigger : nullptr};
         const struct judgement found = judge_parent(model, parent, question);
         bool is_unexcused = found.verdict == FROZEN && model->rules >= 6 &&
                             !came_due_in_pause(model, turn, found.id, question.instant_s);
@@ -234,7 +234,7 @@ const char *model_refuse_for_parents(struct contract_model *model, const struct 
         if (!is_pending && (found.verdict == PENDING || found.verdict == DRAINED || is_unexcused)) {
             is_pending = true;
             refusal = model_block(answer, (struct model_obstacle){"dependency", parent, command->body.holder});
-        } else if (found.verdict != SUCCEEDED && refusal == NULL) {
+        } else if (found.verdict != SUCCEEDED && refusal == nullptr) {
             const char *name = found.verdict == SKIPPED ? "parent_skipped" : "parent_frozen";
             refusal = model_block(answer, (struct model_obstacle){name, parent, command->body.holder});
         }
@@ -259,7 +259,7 @@ static struct contract_schedule *planner_of(struct contract_model *model, const 
     for (size_t i = members.n; i > 0; i--) {
         planner = members.at[i - 1]->has_timetable ? members.at[i - 1] : planner;
     }
-    return planner != NULL && planner->has_timetable && planner->timetable.next_s != 0 ? planner : NULL;
+    return planner != nullptr && planner->has_timetable && planner->timetable.next_s != 0 ? planner : nullptr;
 }
 
 /* Returns the last planned firing at or before `at_s` if it has this verdict, or else NULL. */
@@ -269,10 +269,10 @@ static const struct contract_firing *last_firing_if(struct contract_model *model
     for (const struct contract_firing *at = planner->firings; at < planner->firings + planner->n_firings; at++) {
         if (at->trigger == 0 && !at->is_unplanned && at->first_s <= at_s) {
             const struct question question = {.instant_s = at->planned_s < at_s ? at->planned_s : at_s};
-            return judge_schedule(model, planner, question, false) == verdict ? at : NULL;
+            return judge_schedule(model, planner, question, false) == verdict ? at : nullptr;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool model_follows_missed_parent(struct contract_model *model, const char *id, int64_t at_s)
@@ -282,10 +282,10 @@ bool model_follows_missed_parent(struct contract_model *model, const char *id, i
         char parent[CONTRACT_TEXT] = "";
         memcpy(parent, line, strcspn(line, "\n"));
         struct contract_schedule *planner = planner_of(model, parent);
-        const struct contract_firing *last = planner != NULL && !model_text_equal(planner->id, id)
+        const struct contract_firing *last = planner != nullptr && !model_text_equal(planner->id, id)
                                                  ? last_firing_if(model, planner, at_s, PENDING)
-                                                 : NULL;
-        if (last != NULL && model_firing_is(last, "missed") && !last->is_excused) {
+                                                 : nullptr;
+        if (last != nullptr && model_firing_is(last, "missed") && !last->is_excused) {
             return true;
         }
     }
@@ -300,15 +300,15 @@ static bool search_parents(struct contract_model *model, const char *id, struct 
         memset(parent, 0, CONTRACT_TEXT);
         memcpy(parent, line, strcspn(line, "\n"));
         struct contract_schedule *planner = planner_of(model, parent);
-        if (planner == NULL || model_text_equal(planner->id, search->ticked_id) ||
+        if (planner == nullptr || model_text_equal(planner->id, search->ticked_id) ||
             search->n_visited++ >= PAUSE_SEARCH_JOBS) {
             continue;
         }
-        if (planner->timetable.next_s > search->at_s && last_firing_if(model, planner, search->at_s, FROZEN) == NULL) {
+        if (planner->timetable.next_s > search->at_s && last_firing_if(model, planner, search->at_s, FROZEN) == nullptr) {
             continue;
         }
         const struct contract_freeze *pause = model_freeze_of(model, parent);
-        bool is_paused = pause != NULL && pause->created_wall_ms < search->at_s * 1000;
+        bool is_paused = pause != nullptr && pause->created_wall_ms < search->at_s * 1000;
         char ancestor[CONTRACT_TEXT];
         if (is_paused || search_parents(model, planner->id, search, ancestor)) {
             return true;

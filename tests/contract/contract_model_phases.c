@@ -26,12 +26,12 @@ static bool is_reboot(const struct contract_model *model, const struct contract_
 
 static bool is_rebooting_phase(const char *phase)
 {
-    return phase != NULL && model_text_equal(phase, "rebooting");
+    return phase != nullptr && model_text_equal(phase, "rebooting");
 }
 
 static bool is_waiting(const struct contract_run *run)
 {
-    return run->phase != NULL && model_text_equal(run->phase, "waiting_to_reboot");
+    return run->phase != nullptr && model_text_equal(run->phase, "waiting_to_reboot");
 }
 
 /* Whether a reboot should wait for this lock: the reboot would interrupt its run, and the lock ends by itself. */
@@ -96,13 +96,13 @@ static bool is_paused(struct contract_model *model, const struct contract_run *r
 {
     const struct contract_firing *trigger =
         model_trigger_named(model_schedule(model, run->schedule), run->body.occurrence);
-    return model->rules >= 7 && (trigger == NULL || !trigger->is_forced) &&
-           model_freeze_of(model, run->schedule) != NULL;
+    return model->rules >= 7 && (trigger == nullptr || !trigger->is_forced) &&
+           model_freeze_of(model, run->schedule) != nullptr;
 }
 
 static void set_phase(const struct contract_model *model, struct contract_run *run, const char *phase)
 {
-    if (phase != NULL && (run->phase == NULL || !model_text_equal(run->phase, phase))) {
+    if (phase != nullptr && (run->phase == nullptr || !model_text_equal(run->phase, phase))) {
         run->phase = phase;
         run->phase_wall_ms = model->wall_ms;
     }

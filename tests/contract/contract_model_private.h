@@ -6,7 +6,7 @@
 
 /* An assertion that is active in every build. It catches bugs in the model, and tests that exceed its fixed sizes. */
 #define REQUIRE(condition) ((condition) ? (void)0 : model_fail(#condition))
-_Noreturn void model_fail(const char *condition);
+[[noreturn]] void model_fail(const char *condition);
 
 #define MODEL_FORGET_MS (40 * CONTRACT_DAY_MS)
 enum {

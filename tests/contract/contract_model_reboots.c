@@ -55,7 +55,7 @@ static bool runs_on(struct contract_model *model, const char *id, const char *ho
     const struct contract_agent *agents;
     for (size_t i = contract_model_agents(model, &agents); i-- > 0;) {
         if (model_text_equal(agents[i].host, host) && contract_agent_lists(&agents[i], id)) {
-            return model_drain(model, host) == NULL;
+            return model_drain(model, host) == nullptr;
         }
     }
     return false;
@@ -113,7 +113,7 @@ static bool own_host_rebooted(struct contract_model *model, const char *id, cons
 
 static bool has_lost_its_agents(struct contract_model *model, const char *id, int64_t since_ms)
 {
-    bool is_lost = model_count_agents(model, (struct agent_filter){.job = id}) > 0 && !model_is_agent(model, id, NULL);
+    bool is_lost = model_count_agents(model, (struct agent_filter){.job = id}) > 0 && !model_is_agent(model, id, nullptr);
     for (const struct contract_schedule *at = model->schedules; at < model->schedules + CONTRACT_SCHEDULES; at++) {
         is_lost = is_lost && !(rebooted_between(at, since_ms, INT64_MAX) && runs_on(model, id, model_host_of(at)));
     }
@@ -124,7 +124,7 @@ static bool has_fault(struct contract_model *model, const char *job, int64_t sin
 {
     const struct model_schedules members = model_members(model, job);
     const struct contract_schedule *plain = model_schedule(model, job);
-    bool found = members.n == 0 && plain != NULL &&
+    bool found = members.n == 0 && plain != nullptr &&
                  (model_last_attempt_failed(plain) || has_lost_its_agents(model, job, since_ms));
     for (size_t i = 0; i < members.n; i++) {
         found |= model_is_absent(model, members.at[i]) ||
@@ -159,7 +159,7 @@ static bool was_held_by_fault(struct contract_model *model, const char *id, cons
 static bool may_follow_late_run(struct contract_model *model, struct contract_schedule *schedule,
                                 const struct contract_firing *firing, int64_t from_ms)
 {
-    const struct contract_run *run = NULL;
+    const struct contract_run *run = nullptr;
     for (size_t i = schedule->n_runs; i-- > 0;) {
         if (schedule->runs[i].outcome == CONTRACT_RUNNING ||
             schedule->runs[i].ended_wall_ms >= firing->planned_s * 1000) {
@@ -167,9 +167,9 @@ static bool may_follow_late_run(struct contract_model *model, struct contract_sc
         }
     }
     bool may_follow = model->rules < 10 || !model_text_equal(firing->reason, "previous_running") ||
-                      schedule->rolling.constraints.reboots || run == NULL;
-    const struct contract_firing *trigger = may_follow ? NULL : model_trigger_named(schedule, run->body.occurrence);
-    from_ms = trigger != NULL ? MAX(from_ms, trigger->planned_s * 1000) : from_ms;
+                      schedule->rolling.constraints.reboots || run == nullptr;
+    const struct contract_firing *trigger = may_follow ? nullptr : model_trigger_named(schedule, run->body.occurrence);
+    from_ms = trigger != nullptr ? MAX(from_ms, trigger->planned_s * 1000) : from_ms;
     for (size_t i = 0; !may_follow && i < CONTRACT_SCHEDULES; i++) {
         const struct contract_schedule *member = &model->schedules[i];
         may_follow = was_down_between(model, member, from_ms, run->acquired_wall_ms) ||
@@ -184,7 +184,7 @@ void model_pause_during_reboot(struct contract_model *model, const struct contra
                                struct contract_firing *firing)
 {
     int64_t from_ms = MAX(firing->planned_s * 1000, model->wall_ms - RETURN_MS + 1);
-    if (schedule->rolling.constraints.job[0] == '\0' && model_freeze_of(model, schedule->id) != NULL &&
+    if (schedule->rolling.constraints.job[0] == '\0' && model_freeze_of(model, schedule->id) != nullptr &&
         was_held(model, schedule->id, false, from_ms, first_hour_end_ms(firing))) {
         firing->reason = "frozen";
     }
@@ -195,10 +195,10 @@ void model_blame_reboot(struct contract_model *model, struct contract_schedule *
 {
     bool is_ordinary = schedule->rolling.constraints.job[0] == '\0';
     bool is_cooling = model_text_equal(firing->reason, "cooling_down");
-    bool by_others = strstr("previous_running group_full hosts_busy dependency stage", firing->reason) != NULL ||
+    bool by_others = strstr("previous_running group_full hosts_busy dependency stage", firing->reason) != nullptr ||
                      (is_cooling && model->rules < 9);
-    bool by_own = strstr("nobody_asked service_down rebooting", firing->reason) != NULL ||
-                  (is_ordinary && (is_cooling || strstr("declined drained", firing->reason) != NULL));
+    bool by_own = strstr("nobody_asked service_down rebooting", firing->reason) != nullptr ||
+                  (is_ordinary && (is_cooling || strstr("declined drained", firing->reason) != nullptr));
     int64_t period_ms = firing->window_end_ms - firing->planned_s * 1000;
     int64_t back_ms = by_others ? period_ms : 0;
     if (!(by_own || by_others) ||

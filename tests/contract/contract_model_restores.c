@@ -59,7 +59,7 @@ struct contract_firing_answer model_ledger_read(const struct contract_model *mod
                                                 const struct contract_firing *firing)
 {
     struct contract_firing_answer answer = model_ledger_answer(schedule, firing);
-    for (size_t i = 0; answer.firing.reason != NULL && i < model->n_lost_periods; i++) {
+    for (size_t i = 0; answer.firing.reason != nullptr && i < model->n_lost_periods; i++) {
         if (hides_result(&model->lost_periods[i], firing)) {
             model_text(answer.message, "result unknown");
         }

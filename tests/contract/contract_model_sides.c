@@ -32,7 +32,7 @@ static size_t side_of(const struct contract_model *model, const struct contract_
 static bool is_concerned(const struct contract_model *model, const struct contract_schedule *schedule,
                          const struct contract_command *command)
 {
-    return model->rules >= 12 && command->kind == CONTRACT_ACQUIRE && command->has_declaration && schedule != NULL &&
+    return model->rules >= 12 && command->kind == CONTRACT_ACQUIRE && command->has_declaration && schedule != nullptr &&
            schedule->has_timetable && schedule->rolling.constraints.job[0] == '\0' &&
            command->constraints.job[0] == '\0' && strncmp(command->body.occurrence, "trigger-", 8) != 0;
 }
@@ -50,8 +50,8 @@ static int64_t requested_s(const struct contract_facts *facts)
 static bool follows_two_runs(const struct contract_schedule *schedule, const struct contract_gap *gap)
 {
     const struct contract_firing *latest = model_ledger_granted(schedule, gap->start_s);
-    return latest != NULL && (model_firing_is(latest, "running") || model_firing_is(latest, "succeeded")) &&
-           model_ledger_granted(schedule, gap->earlier_s) != NULL;
+    return latest != nullptr && (model_firing_is(latest, "running") || model_firing_is(latest, "succeeded")) &&
+           model_ledger_granted(schedule, gap->earlier_s) != nullptr;
 }
 
 static bool is_within_half_a_period(const struct contract_facts *facts)
@@ -73,16 +73,16 @@ static bool was_previous_asked(const struct contract_model *model, const struct 
 /* Whether a firing has come due under the times in force, and the latest such firing was not granted. */
 static bool was_latest_left_out(const struct contract_model *model, const struct contract_schedule *schedule)
 {
-    const struct contract_firing *latest = NULL;
+    const struct contract_firing *latest = nullptr;
     for (size_t i = 0; i < schedule->n_firings; i++) {
         const struct contract_firing *firing = &schedule->firings[i];
         int64_t planned_ms = firing->planned_s * 1000;
         if (model_firing_is_planned(firing) && schedule->timetable.changed_wall_ms < planned_ms &&
-            planned_ms <= model->wall_ms && (latest == NULL || firing->planned_s > latest->planned_s)) {
+            planned_ms <= model->wall_ms && (latest == nullptr || firing->planned_s > latest->planned_s)) {
             latest = firing;
         }
     }
-    return latest != NULL && !model_firing_is_granted(latest);
+    return latest != nullptr && !model_firing_is_granted(latest);
 }
 
 enum contract_verdict contract_model_verdict(const struct contract_model *model, const struct contract_command *command)
@@ -94,7 +94,7 @@ enum contract_verdict contract_model_verdict(const struct contract_model *model,
     }
     const struct contract_timetable *timetable = &schedule->timetable;
     if (have_same_times(model, &command->declaration.definition, &timetable->definition) ||
-        model_ledger_granted(schedule, requested_s(facts)) != NULL) {
+        model_ledger_granted(schedule, requested_s(facts)) != nullptr) {
         return CONTRACT_EXEMPT;
     }
     bool is_lacked = requested_s(facts) != 0 && facts->gap.rule == timetable->definition.rule;
@@ -212,7 +212,7 @@ void model_leave_side(const struct contract_model *model, struct contract_timeta
     for (struct contract_side *side = timetable->sides; side < timetable->sides + timetable->n_sides; side++) {
         bool stays =
             !agree(&side->definition, old) ||
-            (successor != NULL && (side->has_returned || have_same_times(model, successor, &side->definition)));
+            (successor != nullptr && (side->has_returned || have_same_times(model, successor, &side->definition)));
         for (size_t i = 0; i < timetable->n_declarers; i++) {
             const struct contract_declarer *host = &timetable->declarers[i];
             stays |= host->name[0] != '\0' && agree(&host->definition, old) &&

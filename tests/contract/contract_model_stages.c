@@ -27,13 +27,13 @@ static const struct contract_run *last_attempt(const struct contract_schedule *s
             return &schedule->runs[i - 1];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool model_last_attempt_failed(const struct contract_schedule *schedule)
 {
     const struct contract_run *run = last_attempt(schedule, false);
-    bool has_failed = run != NULL && !model_run_has_closed(run) && run->token > schedule->rolling.waived_token;
+    bool has_failed = run != nullptr && !model_run_has_closed(run) && run->token > schedule->rolling.waived_token;
     return has_failed || schedule->rolling.halt.token != 0;
 }
 
@@ -47,12 +47,12 @@ void model_turn_place(struct contract_model *model, struct model_turn *turn, con
     const struct contract_command *command = turn->command;
     struct contract_schedule *schedule = model_schedule(model, command->name);
     turn->occurrence = occurrence;
-    if (model->rules < 6 || schedule == NULL) {
+    if (model->rules < 6 || schedule == nullptr) {
         return;
     }
     const struct contract_firing *trigger = model_trigger_named(schedule, occurrence);
     const struct contract_instant instant = contract_instant_read(occurrence);
-    turn->is_solo = trigger != NULL && trigger->is_solo;
+    turn->is_solo = trigger != nullptr && trigger->is_solo;
     if (model_text_equal(schedule->rolling.halt.holder, command->body.holder)) {
         const struct contract_constraints job = contract_model_in_force(model, turn->in_force.job);
         turn->is_retry = turn->is_solo || model_count_out(model, &job, "") > job.max_failures;
@@ -60,14 +60,14 @@ void model_turn_place(struct contract_model *model, struct model_turn *turn, con
     if (schedule->rolling.constraints.job[0] == '\0' || turn->is_solo) {
         return;
     }
-    if (trigger != NULL) {
+    if (trigger != nullptr) {
         turn->round = *trigger;
     } else if (instant.is_valid &&
                (schedule->has_timetable || command->has_declaration || turn->in_force.staging == CONTRACT_UNSTAGED)) {
         turn->round.planned_s = instant.s;
     }
     const struct contract_occurrence *known = model_occurrence(schedule, occurrence);
-    turn->follows_stages = turn->round.planned_s != 0 && !turn->is_retry && (known == NULL || known->attempts == 0);
+    turn->follows_stages = turn->round.planned_s != 0 && !turn->is_retry && (known == nullptr || known->attempts == 0);
 }
 
 /* ---- reports ---- */
@@ -90,7 +90,7 @@ static bool take_report(const struct contract_model *model, struct model_turn *t
     uint64_t epoch = epoch_of_job(model, turn);
     bool is_first_of_round = report->until_s < turn->round.planned_s;
     bool has_changed = report->epoch != 0 && report->stage != turn->command->stage;
-    if (!is_first_of_round && turn->command->decline == NULL && (has_changed || report->epoch < epoch)) {
+    if (!is_first_of_round && turn->command->decline == nullptr && (has_changed || report->epoch < epoch)) {
         report->until_s = 0;
         return false;
     }
@@ -108,12 +108,12 @@ const char *model_refuse_report(const struct contract_model *model, struct model
 {
     const struct contract_command *command = turn->command;
     if (turn->round.planned_s == 0 || turn->in_force.staging != CONTRACT_STAGE_REPORTED) {
-        return NULL;
+        return nullptr;
     }
-    bool is_due = command->has_stage ? !take_report(model, turn) : turn->follows_stages && command->decline == NULL;
+    bool is_due = command->has_stage ? !take_report(model, turn) : turn->follows_stages && command->decline == nullptr;
     return is_due
                ? model_block(answer, (struct model_obstacle){"stage_report", turn->in_force.job, command->body.holder})
-               : NULL;
+               : nullptr;
 }
 
 /* ---- the other members ---- */
@@ -138,7 +138,7 @@ static bool is_present(const struct contract_model *model, const struct contract
 static bool is_paused(const struct contract_model *model, const struct contract_schedule *member,
                       const struct model_turn *turn)
 {
-    return model_freeze_of(model, member->id) != NULL && model_live(member) == 0 && !turn->round.is_forced;
+    return model_freeze_of(model, member->id) != nullptr && model_live(member) == 0 && !turn->round.is_forced;
 }
 
 /* Returns the member's record for the round, or NULL. */
@@ -152,14 +152,14 @@ static const struct contract_firing *record_in(struct contract_schedule *member,
 static bool is_to_come(const struct contract_model *model, const struct contract_schedule *member,
                        const struct contract_firing *record)
 {
-    return record != NULL && model_firing_is(record, "open") && !record->is_claimed &&
+    return record != nullptr && model_firing_is(record, "open") && !record->is_claimed &&
            !model_text_equal(record->reason, "skipped") && !record->is_given_up && is_present(model, member);
 }
 
 static bool is_unfinished(const struct contract_model *model, const struct contract_schedule *member,
                           const struct contract_firing *record)
 {
-    return record != NULL &&
+    return record != nullptr &&
            (model_firing_is(record, "running") || record->is_claimed || is_to_come(model, member, record));
 }
 
@@ -207,7 +207,7 @@ static bool holds_by_report(const struct contract_model *model, struct contract_
 {
     const struct contract_stage_report *report = &member->rolling.report;
     const struct contract_firing *record = record_in(member, &turn->round);
-    if (model->rules >= 12 && record != NULL && record->attempts > 0) {
+    if (model->rules >= 12 && record != nullptr && record->attempts > 0) {
         return false;
     }
     return member->rolling.constraints.staging == CONTRACT_STAGE_REPORTED && is_to_come(model, member, record) &&
@@ -270,7 +270,7 @@ const char *model_refuse_stage(const struct contract_model *model, struct model_
         return "invalid_field";
     }
     if (!turn->follows_stages || !has_stages(model, turn)) {
-        return NULL;
+        return nullptr;
     }
     const struct model_schedules others = others_of(model, turn);
     for (size_t i = 0; i < others.n; i++) {
@@ -279,7 +279,7 @@ const char *model_refuse_stage(const struct contract_model *model, struct model_
             turn->hold = hold;
         }
     }
-    return turn->hold == HOLD_NONE ? NULL : model_wait_in_job(model, turn, "stage", answer);
+    return turn->hold == HOLD_NONE ? nullptr : model_wait_in_job(model, turn, "stage", answer);
 }
 
 /* ---- the order ---- */
@@ -287,14 +287,14 @@ const char *model_refuse_stage(const struct contract_model *model, struct model_
 static bool has_older_start(const struct contract_schedule *member, const struct contract_run *start)
 {
     const struct contract_run *last = last_attempt(member, true);
-    return last == NULL || last->granted_ms < start->granted_ms;
+    return last == nullptr || last->granted_ms < start->granted_ms;
 }
 
 static bool is_expected_to_ask(const struct contract_model *model, const struct contract_schedule *member,
                                const struct contract_firing *record)
 {
     return is_to_come(model, member, record) &&
-           strstr("declined hosts_busy rebooting frozen could_not_start", record->reason) == NULL;
+           strstr("declined hosts_busy rebooting frozen could_not_start", record->reason) == nullptr;
 }
 
 const char *model_refuse_order(const struct contract_model *model, const struct model_turn *turn,
@@ -302,14 +302,14 @@ const char *model_refuse_order(const struct contract_model *model, const struct 
 {
     const struct contract_command *command = turn->command;
     if (!turn->follows_stages) {
-        return NULL;
+        return nullptr;
     }
     const struct contract_run *start =
         last_attempt(model_schedule((struct contract_model *)model, command->name), true);
     bool is_of_agent = model_count_agents(model, (struct agent_filter){.job = command->name, .state = "up"}) > 0;
     bool yields = command->wait_age == CONTRACT_WAIT_BRIEF || (command->wait_age == CONTRACT_WAIT_NONE && is_of_agent);
-    if (start == NULL || !yields) {
-        return NULL;
+    if (start == nullptr || !yields) {
+        return nullptr;
     }
     const struct model_schedules others = others_of(model, turn);
     uint64_t in_job = 0;
@@ -327,7 +327,7 @@ const char *model_refuse_order(const struct contract_model *model, const struct 
         in_group += is_ahead && !has_other_group;
     }
     bool has_room = in_job < model_free_job_slots(model, turn) && in_group < model_free_group_slots(model, turn->group);
-    return has_room ? NULL : model_wait_in_job(model, turn, "order", answer);
+    return has_room ? nullptr : model_wait_in_job(model, turn, "order", answer);
 }
 
 /* ---- after the decision ---- */
@@ -347,7 +347,7 @@ void model_turn_record(struct contract_model *model, const struct model_turn *tu
 {
     struct contract_counts *counts = &model->counts;
     struct contract_schedule *schedule = model_schedule(model, turn->command->name);
-    if (model->rules < 6 || schedule == NULL) {
+    if (model->rules < 6 || schedule == nullptr) {
         return;
     }
     counts->stage_changes +=

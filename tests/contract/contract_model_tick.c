@@ -130,7 +130,7 @@ static bool is_in_order(const struct contract_tick *tick)
 
 static bool has_no_reason_yet(const struct contract_firing *firing)
 {
-    return firing->reason != NULL && model_text_equal(firing->reason, "nobody_asked") &&
+    return firing->reason != nullptr && model_text_equal(firing->reason, "nobody_asked") &&
            !model_firing_is(firing, "missed") && !firing->was_missed;
 }
 
@@ -162,7 +162,7 @@ static void blame_pause(struct contract_model *model, struct contract_schedule *
     }
     const struct contract_freeze *freeze = model_freeze_of(model, schedule->id);
     char parent[CONTRACT_TEXT];
-    if (freeze != NULL && freeze->created_wall_ms < firing->first_s * 1000) {
+    if (freeze != nullptr && freeze->created_wall_ms < firing->first_s * 1000) {
         firing->reason = "frozen";
         firing->has_host_pause = model_has_host_pause(model, schedule);
     } else if (model_find_paused_parent(model, schedule->id, firing->first_s, parent)) {
@@ -189,7 +189,7 @@ static void open_instant(struct contract_model *model, struct contract_schedule 
                          const struct contract_tick *tick, struct contract_facts facts)
 {
     struct contract_firing *known = model_ledger_at(schedule, facts.instant_s);
-    if (known != NULL) {
+    if (known != nullptr) {
         known->local_s = known->local_s == 0 ? facts.local_s : known->local_s;
         adopt(model, schedule, tick, known);
         return;
@@ -202,7 +202,7 @@ static void open_instant(struct contract_model *model, struct contract_schedule 
     if (model_is_below_floor(model, schedule, name)) {
         return;
     }
-    if (model_ledger_superseding(schedule, &facts, false) != NULL) {
+    if (model_ledger_superseding(schedule, &facts, false) != nullptr) {
         model->counts.ticks_superseded++;
         return;
     }
@@ -223,7 +223,7 @@ static uint64_t count_accounted(struct contract_model *model, struct contract_sc
     for (size_t i = 0; i < schedule->n_occurrences; i++) {
         struct contract_instant at = schedule->occurrences[i].instant;
         if (at.is_valid && at.ns == 0 && at.s >= tick->gap_first_s && at.s <= tick->gap_last_s &&
-            model_ledger_at(schedule, at.s) == NULL) {
+            model_ledger_at(schedule, at.s) == nullptr) {
             open_instant(model, schedule, tick, (struct contract_facts){.instant_s = at.s, .next_s = at.s + 1});
         }
     }
@@ -323,7 +323,7 @@ void model_tick(struct contract_model *model, const struct contract_command *com
 {
     const struct contract_tick *tick = &command->tick;
     struct contract_schedule *schedule = model_schedule(model, command->name);
-    answer->repeated = schedule == NULL || !schedule->has_timetable || !model->wall_is_agreed ||
+    answer->repeated = schedule == nullptr || !schedule->has_timetable || !model->wall_is_agreed ||
                        tick->rule != schedule->timetable.definition.rule ||
                        tick->expected_next_s != schedule->timetable.next_s || !is_in_order(tick);
     if (answer->repeated) {

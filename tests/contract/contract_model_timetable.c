@@ -20,7 +20,7 @@ static const char *field_out_of_range(const struct contract_definition *definiti
     if (definition->max_attempts < 1) {
         return "max_attempts";
     }
-    return definition->retry_delay_ms > LONGEST_WINDOW_MS ? "retry_delay_ms" : NULL;
+    return definition->retry_delay_ms > LONGEST_WINDOW_MS ? "retry_delay_ms" : nullptr;
 }
 
 bool model_say_the_same(const struct contract_definition *a, const struct contract_definition *b)
@@ -76,10 +76,10 @@ static const char *judge(const struct contract_model *model, const struct contra
 {
     const struct contract_declaration *declaration = &command->declaration;
     const struct contract_definition *wanted = &declaration->definition;
-    if (field_out_of_range(wanted) != NULL || command->facts.declared_rule != wanted->rule) {
+    if (field_out_of_range(wanted) != nullptr || command->facts.declared_rule != wanted->rule) {
         return "invalid";
     }
-    if (schedule == NULL || !schedule->has_timetable) {
+    if (schedule == nullptr || !schedule->has_timetable) {
         return model->no_growth ? "capacity" : "declared";
     }
     const struct contract_definition *in_force = &schedule->timetable.definition;
@@ -157,7 +157,7 @@ bool model_follow(struct contract_model *model, struct contract_schedule *member
 {
     const struct contract_schedule *job = model_schedule(model, member->rolling.constraints.job);
     const struct contract_definition *own = &member->timetable.definition;
-    if (job == NULL || !job->timetable.definition.is_enforced ||
+    if (job == nullptr || !job->timetable.definition.is_enforced ||
         (own->is_enforced && model_say_the_same(own, &job->timetable.definition))) {
         return false;
     }
@@ -175,7 +175,7 @@ static void update_copies(struct contract_model *model, const char *id, bool was
     const struct model_schedules members = model_members(model, id);
     for (size_t i = 0; i < members.n; i++) {
         struct contract_definition *copy = &members.at[i]->timetable.definition;
-        if (job != NULL && job->timetable.definition.is_enforced) {
+        if (job != nullptr && job->timetable.definition.is_enforced) {
             (void)model_follow(model, members.at[i]);
         } else if (was_enforced && copy->is_enforced) {
             copy->is_enforced = false;
@@ -191,7 +191,7 @@ static struct contract_command respell(struct contract_model *model, const struc
     const struct contract_schedule *schedule = model_schedule(model, command->name);
     struct contract_command spelled = *command;
     struct contract_definition *definition = &spelled.declaration.definition;
-    const char *zone = schedule != NULL && schedule->has_timetable ? schedule->timetable.definition.timezone : "";
+    const char *zone = schedule != nullptr && schedule->has_timetable ? schedule->timetable.definition.timezone : "";
     if (model->rules >= 5 && strcasecmp(zone, definition->timezone) == 0 &&
         !model_text_equal(zone, definition->timezone)) {
         bool is_resolved = spelled.facts.declared_rule == definition->rule;
@@ -210,7 +210,7 @@ bool model_acquire_is_outdated(struct contract_model *model, const struct contra
     }
     const struct contract_command spelled = respell(model, command);
     const struct contract_schedule *schedule = model_schedule(model, command->name);
-    return strstr("differs enforced", judge(model, schedule, &spelled)) != NULL &&
+    return strstr("differs enforced", judge(model, schedule, &spelled)) != nullptr &&
            model_is_outdated(model, schedule, &spelled);
 }
 
@@ -283,7 +283,7 @@ bool model_inform(struct contract_model *model, const struct contract_command *c
 static bool enforces_without_right(const struct contract_schedule *schedule,
                                    const struct contract_declaration *declaration)
 {
-    bool is_so_already = schedule != NULL && schedule->has_timetable && schedule->timetable.definition.is_enforced &&
+    bool is_so_already = schedule != nullptr && schedule->has_timetable && schedule->timetable.definition.is_enforced &&
                          (model_say_the_same(&schedule->timetable.definition, &declaration->definition) ||
                           model_differ_only_in_marker(&schedule->timetable.definition, &declaration->definition));
     return declaration->definition.is_enforced && !declaration->is_admin && !is_so_already;
@@ -293,7 +293,7 @@ void model_put_timetable(struct contract_model *model, const struct contract_com
                          struct contract_answer *answer)
 {
     answer->field = field_out_of_range(&command->declaration.definition);
-    if (answer->field != NULL) {
+    if (answer->field != nullptr) {
         answer->code = "invalid_field";
         return;
     }
@@ -360,7 +360,7 @@ bool model_drop_removal(struct contract_model *model, const char *job)
 static void record_removal(struct contract_model *model, const struct contract_command *command, const char *job)
 {
     const struct contract_schedule *plain = model_schedule(model, job);
-    bool remains = (plain != NULL && plain->has_timetable) || model_members(model, job).n > 0;
+    bool remains = (plain != nullptr && plain->has_timetable) || model_members(model, job).n > 0;
     if (model->rules >= 7 && command->body.holder[0] != '\0' && command->presence.agent[0] != '\0' && !remains) {
         (void)model_drop_removal(model, job);
         model_text(model->removals[model->n_removals++], job);
@@ -371,7 +371,7 @@ void model_delete_timetable(struct contract_model *model, const struct contract_
                             struct contract_answer *answer)
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
-    if (schedule == NULL || !schedule->has_timetable) {
+    if (schedule == nullptr || !schedule->has_timetable) {
         answer->code = "not_found";
         return;
     }
@@ -425,7 +425,7 @@ void model_purge_schedule(struct contract_model *model, const struct contract_co
             answer->n_affected++;
         }
     }
-    if (schedule == NULL) {
+    if (schedule == nullptr) {
         bool is_found = model_drop_removal(model, command->name) || answer->n_affected > 0;
         answer->code = is_found || model_drop_placeholder(model, command->name) ? "done" : "not_found";
     } else if (model_live(schedule) > 0) {
@@ -473,7 +473,7 @@ bool contract_model_timetable(const struct contract_model *model, const char *id
                               struct contract_timetable_answer *answer)
 {
     const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, id);
-    if (schedule == NULL || !schedule->has_timetable) {
+    if (schedule == nullptr || !schedule->has_timetable) {
         return false;
     }
     const struct contract_timetable *timetable = &schedule->timetable;

@@ -159,7 +159,7 @@ static const char *refuse_job_slot(const struct contract_model *model, const str
         return model_wait_in_job(model, turn, model_count_reboots(model, job) > 0 ? "reboot" : "parallel", answer);
     }
     bool is_free = usage.n_grants + usage.n_pauses < slots;
-    return is_free ? NULL : refuse_pause(usage.first_pause_end_ms - model->now_ms, answer);
+    return is_free ? nullptr : refuse_pause(usage.first_pause_end_ms - model->now_ms, answer);
 }
 
 static const char *refuse_group_slot(const struct contract_model *model, const char *name,
@@ -173,7 +173,7 @@ static const char *refuse_group_slot(const struct contract_model *model, const c
         return show_full(model, pool, &limit, answer);
     }
     bool is_free = usage.n_grants + usage.n_pauses < limit.group.slots;
-    return is_free ? NULL : refuse_pause(usage.first_pause_end_ms - model->now_ms, answer);
+    return is_free ? nullptr : refuse_pause(usage.first_pause_end_ms - model->now_ms, answer);
 }
 
 const char *model_refuse_slots(const struct contract_model *model, const struct model_turn *turn,
@@ -184,7 +184,7 @@ const char *model_refuse_slots(const struct contract_model *model, const struct 
         return refuse_pause(pause_end_ms - model->now_ms, answer);
     }
     const char *refusal = refuse_job_slot(model, turn, answer);
-    if (refusal != NULL || turn->group[0] == '\0') {
+    if (refusal != nullptr || turn->group[0] == '\0') {
         return refusal;
     }
     if (turn->in_force.group[0] != '\0' && !model_text_equal(turn->in_force.group, turn->group)) {
@@ -224,10 +224,10 @@ uint64_t contract_model_own_slots(const struct contract_model *model, const char
 {
     const struct contract_schedule *found = model_schedule((struct contract_model *)model, schedule);
     const struct contract_policy *policy = model_policy_of(model, found);
-    if (policy != NULL) {
+    if (policy != nullptr) {
         return policy->slots;
     }
-    for (size_t i = 0; found != NULL && i < found->n_runs; i++) {
+    for (size_t i = 0; found != nullptr && i < found->n_runs; i++) {
         if (found->runs[i].has_slot && !found->runs[i].may_overlap) {
             return 1;
         }
@@ -241,7 +241,7 @@ uint64_t contract_model_free_slots(const struct contract_model *model, const cha
     struct model_turn turn = {.in_force = contract_model_in_force(model, schedule)};
     contract_model_group_of(model, schedule, turn.group);
     uint64_t slots = contract_model_own_slots(model, schedule, may_overlap);
-    uint64_t live = found == NULL ? 0 : model_live(found);
+    uint64_t live = found == nullptr ? 0 : model_live(found);
     uint64_t own = slots > live ? slots - live : 0;
     uint64_t shared = free_shared_slots(model, &turn);
     return shared < own ? shared : own;

@@ -7,7 +7,7 @@
 
 const struct contract_firing *model_trigger_named(struct contract_schedule *schedule, const char *occurrence)
 {
-    return schedule != NULL && strncmp(occurrence, "trigger-", 8) == 0 ? model_ledger_find(schedule, occurrence) : NULL;
+    return schedule != nullptr && strncmp(occurrence, "trigger-", 8) == 0 ? model_ledger_find(schedule, occurrence) : nullptr;
 }
 
 /* Returns the first of the firings with which `firing` shares its run, or else `firing`, as a planned instant or a
@@ -25,11 +25,11 @@ bool model_shares_run(struct contract_schedule *schedule, const char *occurrence
 {
     const struct contract_firing *own = model_ledger_find(schedule, occurrence);
     const struct contract_instant instant = contract_instant_read(occurrence);
-    if ((own == NULL && (!instant.is_valid || instant.ns != 0)) || other->first_s != other->planned_s) {
+    if ((own == nullptr && (!instant.is_valid || instant.ns != 0)) || other->first_s != other->planned_s) {
         return false;
     }
     const struct contract_firing first =
-        first_joined(own != NULL ? own : &(struct contract_firing){.planned_s = instant.s});
+        first_joined(own != nullptr ? own : &(struct contract_firing){.planned_s = instant.s});
     const struct contract_firing of_other = first_joined(other);
     bool is_shared = false;
     for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
@@ -170,7 +170,7 @@ static struct model_schedules remaining_of(const struct contract_model *model, c
 {
     struct model_schedules targets = {.n = 0};
     for (size_t i = 0; i < all->n; i++) {
-        if (repeated_key != NULL ? has_key(all->at[i], repeated_key)
+        if (repeated_key != nullptr ? has_key(all->at[i], repeated_key)
                                  : round->planned_s == 0 || is_remaining(model, all->at[i], round)) {
             targets.at[targets.n++] = all->at[i];
         }
@@ -219,7 +219,7 @@ static const char *refuse_trigger(const struct contract_model *model, const stru
     if (rerun_of_s != 0 && is_undecided(schedule, rerun_of_s)) {
         return "firing_open";
     }
-    return n_open >= CONTRACT_TRIGGERS || model->no_growth ? "capacity" : NULL;
+    return n_open >= CONTRACT_TRIGGERS || model->no_growth ? "capacity" : nullptr;
 }
 
 /* Takes a trigger number from the token counter. For each target in turn, skips the numbers whose names are in its
@@ -229,7 +229,7 @@ static uint64_t unused_number(struct contract_model *model, const struct model_s
     for (size_t i = 0; i < targets->n && model->rules >= 5;) {
         char name[CONTRACT_TEXT];
         contract_firing_name(&(struct contract_firing){.trigger = model->next_token}, name);
-        if (model_occurrence(targets->at[i], name) == NULL) {
+        if (model_occurrence(targets->at[i], name) == nullptr) {
             i++;
         } else {
             model->next_token++;
@@ -284,7 +284,7 @@ void model_trigger(struct contract_model *model, const struct contract_command *
     }
     if (command->is_for_remaining || (command->has_seen && answer->repeated)) {
         round = newest_round(&all);
-        targets = remaining_of(model, &targets, &round, answer->repeated ? command->key : NULL);
+        targets = remaining_of(model, &targets, &round, answer->repeated ? command->key : nullptr);
     }
     if (covered.cover != CONTRACT_COVER_NONE && targets.n == 0) {
         answer->repeated = answer->has_firing = true;
@@ -297,11 +297,11 @@ void model_trigger(struct contract_model *model, const struct contract_command *
         round = newest_round(&all);
         round.planned_s = round.planned_s != 0 ? round.planned_s : model->wall_ms / 1000;
     }
-    const char *refusal = all.n == 0 ? "no_timetable" : targets.n == 0 ? "none_remaining" : NULL;
-    for (size_t i = 0; i < targets.n && !answer->repeated && refusal == NULL; i++) {
+    const char *refusal = all.n == 0 ? "no_timetable" : targets.n == 0 ? "none_remaining" : nullptr;
+    for (size_t i = 0; i < targets.n && !answer->repeated && refusal == nullptr; i++) {
         refusal = refuse_trigger(model, targets.at[i], command->rerun_of_s, answer);
     }
-    if (refusal != NULL) {
+    if (refusal != nullptr) {
         answer->code = refusal;
         return;
     }
@@ -316,7 +316,7 @@ void model_trigger(struct contract_model *model, const struct contract_command *
 
 static void mark_stopped(struct contract_model *model, struct contract_schedule *schedule, const char *name)
 {
-    if (model_occurrence(schedule, name) == NULL) {
+    if (model_occurrence(schedule, name) == nullptr) {
         model_remember(schedule, name)->run_token = model->next_token++;
     }
     model_occurrence(schedule, name)->is_stopped = true;
@@ -338,7 +338,7 @@ static const char *running_round(const struct model_schedules *all)
 static void stop_round(struct contract_model *model, struct contract_schedule *schedule, const char *round)
 {
     const struct contract_occurrence *known = model_occurrence(schedule, round);
-    if (round[0] != '\0' && (known == NULL || (!known->has_succeeded && !model_runs_now(schedule, known)))) {
+    if (round[0] != '\0' && (known == nullptr || (!known->has_succeeded && !model_runs_now(schedule, known)))) {
         mark_stopped(model, schedule, round);
         model_trim_occurrences(model, schedule);
     }
@@ -368,7 +368,7 @@ static void stop_grants(struct contract_model *model, struct contract_schedule *
 static bool is_cancellable(const struct contract_firing *firing)
 {
     return model_firing_is(firing, "open") && !firing->is_ahead &&
-           (firing->trigger != 0 || strstr("skipped frozen drained", firing->reason) == NULL);
+           (firing->trigger != 0 || strstr("skipped frozen drained", firing->reason) == nullptr);
 }
 
 /* Whether a running firing shares its run with the occurrence `name`. */

@@ -109,7 +109,7 @@ size_t contract_model_hosts(const struct contract_model *model, const char *name
     }
     for (size_t i = 0; i < model->n_agents; i++) {
         const char *host = model->agents[i].host;
-        if ((i == 0 || !model_text_equal(host, model->agents[i - 1].host)) && model_drain(model, host) == NULL) {
+        if ((i == 0 || !model_text_equal(host, model->agents[i - 1].host)) && model_drain(model, host) == nullptr) {
             n = insert_name(names, n, host);
         }
     }
@@ -119,8 +119,8 @@ size_t contract_model_hosts(const struct contract_model *model, const char *name
 size_t contract_model_runs(const struct contract_model *model, const char *schedule, const struct contract_run **runs)
 {
     const struct contract_schedule *found = schedule_of(model, schedule);
-    *runs = found == NULL ? NULL : found->runs;
-    return found == NULL ? 0 : found->n_runs;
+    *runs = found == nullptr ? nullptr : found->runs;
+    return found == nullptr ? 0 : found->n_runs;
 }
 
 size_t contract_model_holders(const struct contract_model *model, const char *schedule,
@@ -128,7 +128,7 @@ size_t contract_model_holders(const struct contract_model *model, const char *sc
 {
     const struct contract_schedule *found = schedule_of(model, schedule);
     size_t n = 0;
-    for (size_t i = 0; found != NULL && i < found->n_runs; i++) {
+    for (size_t i = 0; found != nullptr && i < found->n_runs; i++) {
         const struct contract_run *run = &found->runs[i];
         if (!run->has_slot) {
             continue;
@@ -147,7 +147,7 @@ bool contract_model_policy(const struct contract_model *model, const char *sched
                            struct contract_policy_answer *policy)
 {
     const struct contract_schedule *found = schedule_of(model, schedule);
-    if (found == NULL || !found->has_policy) {
+    if (found == nullptr || !found->has_policy) {
         return false;
     }
     uint64_t since_ms = found->created_ms;
@@ -169,7 +169,7 @@ bool contract_model_policy(const struct contract_model *model, const char *sched
 bool contract_model_group(const struct contract_model *model, const char *name, struct contract_group_answer *group)
 {
     const struct contract_group *found = model_group((struct contract_model *)model, name);
-    if (found == NULL) {
+    if (found == nullptr) {
         return false;
     }
     *group = (struct contract_group_answer){.group = *found, .held = model_group_held(model, name)};
@@ -194,7 +194,7 @@ bool contract_model_freeze(const struct contract_model *model, const char *scope
 
 bool contract_model_is_frozen(const struct contract_model *model, const char *schedule)
 {
-    return model_freeze_of(model, schedule) != NULL;
+    return model_freeze_of(model, schedule) != nullptr;
 }
 
 static int compare_numbers(const void *a, const void *b)
@@ -220,17 +220,17 @@ void contract_model_durations(const struct contract_model *model, const char *sc
     const struct contract_run *runs;
     size_t n_runs = contract_model_runs(model, schedule, &runs);
     uint64_t lengths[CONTRACT_KEPT_RUNS + CONTRACT_SLOTS + 1];
-    const struct contract_run *last = NULL;
+    const struct contract_run *last = nullptr;
     *durations = (struct contract_durations){0};
     for (size_t i = 0; i < n_runs; i++) {
         enum contract_result outcome = runs[i].outcome;
         if (outcome != CONTRACT_RUNNING && outcome != CONTRACT_ABANDONED && outcome != CONTRACT_REVOKED &&
             model_run_counts(&runs[i]) && !runs[i].has_expired_as_planned) {
             lengths[durations->n_runs++] = contract_run_duration_ms(&runs[i]);
-            last = last == NULL || contract_run_ended_before(last, &runs[i]) ? &runs[i] : last;
+            last = last == nullptr || contract_run_ended_before(last, &runs[i]) ? &runs[i] : last;
         }
     }
-    if (last != NULL) {
+    if (last != nullptr) {
         qsort(lengths, durations->n_runs, sizeof lengths[0], compare_numbers);
         durations->p50_ms = nearest_rank(lengths, durations->n_runs, 50);
         durations->p95_ms = nearest_rank(lengths, durations->n_runs, 95);

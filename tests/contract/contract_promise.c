@@ -31,14 +31,14 @@ struct contract_promise {
 struct contract_promise *contract_promise_open(const struct contract_model *model)
 {
     struct contract_promise *promise = calloc(1, sizeof *promise);
-    CHECK(promise != NULL);
+    CHECK(promise != nullptr);
     promise->model = model;
     return promise;
 }
 
 void contract_promise_close(struct contract_promise *promise)
 {
-    if (promise != NULL) {
+    if (promise != nullptr) {
         free(promise->turns);
         free(promise);
     }
@@ -93,11 +93,11 @@ static void end_in_success(struct contract_promise *promise, struct turn *turn)
 
 static struct turn *next_lost(const struct contract_promise *promise)
 {
-    struct turn *next = NULL;
+    struct turn *next = nullptr;
     for (size_t i = promise->first; i < promise->n_turns; i++) {
         struct turn *turn = &promise->turns[i];
         if (turn->is_live && turn->deadline_ms <= promise->now_ms &&
-            (next == NULL || turn->deadline_ms < next->deadline_ms)) {
+            (next == nullptr || turn->deadline_ms < next->deadline_ms)) {
             next = turn;
         }
     }
@@ -107,7 +107,7 @@ static struct turn *next_lost(const struct contract_promise *promise)
 void contract_promise_advance(struct contract_promise *promise, uint64_t now_ms)
 {
     promise->now_ms = now_ms > promise->now_ms ? now_ms : promise->now_ms;
-    for (struct turn *turn = next_lost(promise); turn != NULL; turn = next_lost(promise)) {
+    for (struct turn *turn = next_lost(promise); turn != nullptr; turn = next_lost(promise)) {
         end_in_failure(promise, turn);
     }
     while (promise->first < promise->n_turns && !promise->turns[promise->first].is_live &&
@@ -194,20 +194,20 @@ static bool is_intolerable(const struct contract_promise *promise, const struct 
 static void check_failures(struct contract_promise *promise, const struct turn *turn, const char *job)
 {
     const struct contract_constraints own = contract_model_in_force(promise->model, turn->schedule);
-    const struct turn *failed = NULL;
+    const struct turn *failed = nullptr;
     for (size_t i = promise->first; i < promise->n_turns; i++) {
         const struct turn *other = &promise->turns[i];
-        if (!other->halts || !(job != NULL ? is_of_job(promise, other, job) : strcmp(other->group, turn->group) == 0)) {
+        if (!other->halts || !(job != nullptr ? is_of_job(promise, other, job) : strcmp(other->group, turn->group) == 0)) {
             continue;
         }
         if (strcmp(other->host, turn->host) == 0) {
             return;
         }
-        if ((job != NULL || !is_of_job(promise, other, own.job)) && is_intolerable(promise, other)) {
+        if ((job != nullptr || !is_of_job(promise, other, own.job)) && is_intolerable(promise, other)) {
             failed = other;
         }
     }
-    if (failed != NULL) {
+    if (failed != nullptr) {
         (void)snprintf(promise->complaint, sizeof promise->complaint,
                        "broken promise: %s starts %s after %s has failed on %s\n", turn->host, turn->schedule,
                        failed->schedule, failed->host);
@@ -231,10 +231,10 @@ static void hear_grant(struct contract_promise *promise, const struct grant_view
     check_parallel(promise, &turn, &declared);
     check_failures(promise, &turn, declared.job);
     if (turn.group[0] != '\0') {
-        check_failures(promise, &turn, NULL);
+        check_failures(promise, &turn, nullptr);
     }
     struct turn *turns = realloc(promise->turns, (promise->n_turns + 1) * sizeof turn);
-    CHECK(turns != NULL);
+    CHECK(turns != nullptr);
     promise->turns = turns;
     promise->turns[promise->n_turns++] = turn;
 }

@@ -42,7 +42,7 @@ static struct pair *pair_open(struct contract_profile profile, size_t n_steps)
 
 static void pair_close(struct pair *pair)
 {
-    if (pair->core != NULL) {
+    if (pair->core != nullptr) {
         contract_core_close(pair->core);
     }
     contract_model_close(pair->model);
@@ -181,14 +181,14 @@ static void leave_alone(struct pair *pair)
     struct left_alone *left = calloc(1, sizeof *left);
     *left = (struct left_alone){.core = pair->core, .next = all_left_alone};
     all_left_alone = left;
-    pair->core = NULL;
+    pair->core = nullptr;
 }
 
 static void catch_aborts(void (*handler)(int))
 {
     struct sigaction action = {.sa_handler = handler};
     (void)sigemptyset(&action.sa_mask);
-    (void)sigaction(SIGABRT, &action, NULL);
+    (void)sigaction(SIGABRT, &action, nullptr);
 }
 
 /* ---- lists of steps ---- */
@@ -196,7 +196,7 @@ static void catch_aborts(void (*handler)(int))
 void contract_steps_close(struct contract_steps *steps)
 {
     free(steps->steps);
-    *steps = (struct contract_steps){.steps = NULL};
+    *steps = (struct contract_steps){.steps = nullptr};
 }
 
 static struct contract_step *steps_append(struct contract_steps *steps)
@@ -271,14 +271,14 @@ size_t contract_run_play(const struct contract_step *steps, size_t n_steps, FILE
         while (played < n_steps && *are_equal) {
             const struct contract_step *step = &steps[played++];
             *are_equal = pair_play(pair, step);
-            if (print != NULL) {
+            if (print != nullptr) {
                 print_step(print, step, pair, *are_equal);
             }
         }
     } else {
         leave_alone(pair);
         *are_equal = false;
-        if (print != NULL) {
+        if (print != nullptr) {
             text_add(&pair->found, "nothing more, it aborted\n");
             print_step(print, &steps[played - 1], pair, false);
         }

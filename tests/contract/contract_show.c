@@ -6,7 +6,7 @@
 struct contract_piece piece_of(const char *text)
 {
     if (text[0] == '\0') {
-        return (struct contract_piece){NULL, 0};
+        return (struct contract_piece){nullptr, 0};
     }
     return (struct contract_piece){text, strlen(text)};
 }
@@ -42,7 +42,7 @@ static void add_name(struct contract_text *text, const char *name)
 void text_piece(struct contract_text *text, const char *name, struct contract_piece piece)
 {
     add_name(text, name);
-    add_bytes(text, piece.base == NULL ? (struct contract_piece){"null", 4} : piece);
+    add_bytes(text, piece.base == nullptr ? (struct contract_piece){"null", 4} : piece);
 }
 
 static void add_digits(struct contract_text *text, uint64_t number)
@@ -92,7 +92,7 @@ void show_lock(struct contract_text *text, const char *title, const struct contr
     text_piece(text, "metadata", lock->metadata);
     text_flag(text, "revoking", lock->is_revoking);
     text_flag(text, "provisional", lock->is_provisional);
-    if (lock->phase != NULL) {
+    if (lock->phase != nullptr) {
         text_instant(text, lock->phase, lock->phase_wall_ms);
     }
     text_add(text, "\n");
@@ -107,7 +107,7 @@ void show_run(struct contract_text *text, const char *title, const struct contra
     text_piece(text, "occurrence", run->occurrence);
     text_number(text, "attempt", run->attempt);
     text_piece(text, "outcome", piece_of(run->outcome));
-    text_piece(text, "late_outcome", piece_of(run->late_outcome == NULL ? "" : run->late_outcome));
+    text_piece(text, "late_outcome", piece_of(run->late_outcome == nullptr ? "" : run->late_outcome));
     text_instant(text, "acquired_at", run->acquired_wall_ms);
     text_instant(text, "ended_at", run->ended_wall_ms);
     text_number(text, "duration_ms", run->duration_ms);
@@ -119,10 +119,10 @@ void show_run(struct contract_text *text, const char *title, const struct contra
     if (run->has_exit_code) {
         text_instant(text, "exit_code", run->exit_code);
     }
-    if (run->message.base != NULL) {
+    if (run->message.base != nullptr) {
         text_piece(text, "message", run->message);
     }
-    text_flag(text, run->failure, run->failure != NULL);
+    text_flag(text, run->failure, run->failure != nullptr);
     text_add(text, "\n");
 }
 

@@ -33,13 +33,13 @@ void show_notes(struct contract_text *text, const struct contract_notes *notes)
     if (notes->next_s != 0) {
         text_instant(text, "next_s", notes->next_s);
     }
-    if (notes->blocked_by != NULL) {
+    if (notes->blocked_by != nullptr) {
         text_piece(text, "blocked_by", piece_of(notes->blocked_by));
     }
     if (notes->planned_s != 0) {
         text_instant(text, notes->is_rerun ? "rerun_of_s" : "planned_s", notes->planned_s);
     }
-    if (notes->declaration != NULL) {
+    if (notes->declaration != nullptr) {
         text_piece(text, "timetable", piece_of(notes->declaration));
     }
     for (size_t i = 0; i < notes->n_conflicts; i++) {
@@ -80,7 +80,7 @@ void show_firing(struct contract_text *text, const struct contract_firing_answer
         text_number(text, "joined_trigger", firing->joined_trigger);
     }
     text_instant(text, "window_end", firing->window_end_ms);
-    text_piece(text, firing->state, piece_of(firing->reason == NULL ? "" : firing->reason));
+    text_piece(text, firing->state, piece_of(firing->reason == nullptr ? "" : firing->reason));
     text_number(text, "attempts", firing->attempts);
     text_flag(text, "ahead", firing->is_ahead);
     text_flag(text, "unplanned", firing->is_unplanned);

@@ -4,7 +4,7 @@
 
 static void show_lines(struct contract_text *text, const char *name, const char *lines)
 {
-    for (const char *end; (end = strchr(lines, '\n')) != NULL; lines = end + 1) {
+    for (const char *end; (end = strchr(lines, '\n')) != nullptr; lines = end + 1) {
         text_piece(text, name, (struct contract_piece){lines, (size_t)(end - lines)});
     }
 }

@@ -61,7 +61,7 @@ void show_rolling_fields(struct contract_text *text, const struct contract_comma
     text_flag(text, "knows reruns", command->knows_reruns);
     text_flag(text, "may overlap", command->may_overlap);
     text_flag(text, "skips overlap", command->skips_overlap);
-    text_flag(text, command->decline, command->decline != NULL);
+    text_flag(text, command->decline, command->decline != nullptr);
 }
 
 void show_obstacle(struct contract_text *text, const struct contract_shown_freeze *freeze)

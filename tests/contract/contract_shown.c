@@ -51,7 +51,7 @@ static void show_run_of(const struct contract_run *run, struct newly newly, cons
         .acquired_wall_ms = run->acquired_wall_ms,
         .ended_wall_ms = run->ended_wall_ms,
         .outcome = contract_result_name(run->outcome),
-        .late_outcome = run->late_outcome == CONTRACT_NOTHING ? NULL : contract_result_name(run->late_outcome),
+        .late_outcome = run->late_outcome == CONTRACT_NOTHING ? nullptr : contract_result_name(run->late_outcome),
         .attempt = run->attempt,
         .is_newly_revoked = newly.revoked,
         .is_newly_freed = newly.freed,
@@ -137,7 +137,7 @@ static void show_objects(const struct contract_model *model, const struct contra
     if (answer->has_group) {
         show_group_of(&answer->group, text);
     }
-    if (answer->has_freeze && answer->notes.blocked_by != NULL) {
+    if (answer->has_freeze && answer->notes.blocked_by != nullptr) {
         show_obstacle(text, &(struct contract_shown_freeze){.scope = piece_of(answer->freeze.scope),
                                                             .actor = piece_of(answer->freeze.actor)});
     } else if (answer->has_freeze) {
@@ -159,7 +159,7 @@ void contract_shown_answer(const struct contract_model *model, const struct cont
 {
     text_add(text, answer->code);
     text_flag(text, "(a repeat)", answer->repeated);
-    if (answer->field != NULL) {
+    if (answer->field != nullptr) {
         text_piece(text, "field", piece_of(answer->field));
     }
     if (strcmp(answer->code, "ttl_too_short") == 0) {
@@ -250,7 +250,7 @@ void contract_shown_events(const struct contract_model *model, struct contract_t
             text_piece(text, "outcome", piece_of(contract_result_name(event->outcome)));
             text_piece(text, "late_outcome", piece_of(contract_result_name(event->late_outcome)));
         }
-        if (event->firing.firing.state != NULL) {
+        if (event->firing.firing.state != nullptr) {
             show_firing(text, &event->firing);
         }
         if (event->kind == CONTRACT_EVENT_HOST || event->kind == CONTRACT_EVENT_DRAIN) {
@@ -289,13 +289,13 @@ static void show_schedule(const struct contract_model *model, const char *schedu
     }
     const struct contract_run *runs;
     size_t n_runs = contract_model_runs(model, schedule, &runs);
-    const struct contract_run *last = NULL;
+    const struct contract_run *last = nullptr;
     for (size_t i = n_runs; i > 0; i--) {
         show_run_of(&runs[i - 1], (struct newly){0}, "  run", text);
-        bool is_later = last == NULL || contract_run_ended_before(last, &runs[i - 1]);
+        bool is_later = last == nullptr || contract_run_ended_before(last, &runs[i - 1]);
         last = runs[i - 1].outcome != CONTRACT_RUNNING && is_later ? &runs[i - 1] : last;
     }
-    if (last != NULL) {
+    if (last != nullptr) {
         show_run_of(last, (struct newly){0}, "  last_run", text);
     }
     struct contract_durations durations;
@@ -401,7 +401,7 @@ static void show_fleet(const struct contract_model *model, const char *schedule,
     size_t n_agents = contract_model_agents(model, &agents);
     size_t n_hosts = contract_model_hosts(model, hosts);
     size_t n_of_job = 0;
-    if (contract_model_notifier(model, schedule) != NULL) {
+    if (contract_model_notifier(model, schedule) != nullptr) {
         show_notifier(text, piece_of(contract_model_notifier(model, schedule)));
     }
     for (size_t i = 0; i < n_agents; i++) {

@@ -87,7 +87,7 @@ static void show_renewals(const struct contract_step *step, struct contract_text
         if (renewal->has_ttl) {
             text_number(text, "ttl_ms", renewal->ttl_ms);
         }
-        text_flag(text, renewal->phase, renewal->phase != NULL);
+        text_flag(text, renewal->phase, renewal->phase != nullptr);
     }
 }
 

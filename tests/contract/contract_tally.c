@@ -69,7 +69,7 @@ void contract_tally_answer(struct contract_tally *tally, const struct contract_c
 {
     bool is_done = strcmp(answer->code, "done") == 0;
     if (!is_done) {
-        count_refusal(tally, answer->notes.blocked_by != NULL ? answer->notes.blocked_by : answer->code);
+        count_refusal(tally, answer->notes.blocked_by != nullptr ? answer->notes.blocked_by : answer->code);
         add(tally, CONTRACT_TALLY_REBOOTS_REFUSED, command->kind == CONTRACT_RENEW && answer->has_group);
         add(tally, CONTRACT_TALLY_BELOW_FLOOR, answer->notes.is_below_floor);
         add(tally, CONTRACT_TALLY_IN_DOUBT, answer->notes.is_in_doubt);

@@ -57,13 +57,13 @@ static uint64_t fresh_seed(void)
 static struct options read_options(int argc, char **argv)
 {
     static const struct option names[] = {
-        {"seed", required_argument, NULL, 's'},  {"seeds", required_argument, NULL, 'n'},
-        {"steps", required_argument, NULL, 't'}, {"rules", required_argument, NULL, 'r'},
-        {"fresh", no_argument, NULL, 'f'},       {"rolling", no_argument, NULL, 'o'},
-        {"no-shrink", no_argument, NULL, 'k'},   {NULL, 0, NULL, 0}};
+        {"seed", required_argument, nullptr, 's'},  {"seeds", required_argument, nullptr, 'n'},
+        {"steps", required_argument, nullptr, 't'}, {"rules", required_argument, nullptr, 'r'},
+        {"fresh", no_argument, nullptr, 'f'},       {"rolling", no_argument, nullptr, 'o'},
+        {"no-shrink", no_argument, nullptr, 'k'},   {nullptr, 0, nullptr, 0}};
     struct options options = {.seed = 1, .seeds = 1, .steps = 20000, .rules = CONTRACT_RULES, .shrinks = true};
     int option;
-    while ((option = getopt_long(argc, argv, "", names, NULL)) != -1) {
+    while ((option = getopt_long(argc, argv, "", names, nullptr)) != -1) {
         switch (option) {
         case 's':
             options.seed = number(optarg);
@@ -101,7 +101,7 @@ static bool differs(void *arg, const struct contract_step *steps, size_t n_steps
 {
     (void)arg;
     bool are_equal;
-    (void)contract_run_play(steps, n_steps, NULL, &are_equal);
+    (void)contract_run_play(steps, n_steps, nullptr, &are_equal);
     return !are_equal;
 }
 
@@ -114,7 +114,7 @@ static void show_failure(uint64_t seed, const struct options *options, struct co
     if (!options->shrinks) {
         return;
     }
-    size_t n = contract_shrink(steps->steps, steps->n, differs, NULL);
+    size_t n = contract_shrink(steps->steps, steps->n, differs, nullptr);
     (void)printf("the shortest list of steps that shows it has %zu:\n", n);
     bool are_equal;
     (void)contract_run_play(steps->steps, n, stdout, &are_equal);
@@ -131,7 +131,7 @@ int main(int argc, char **argv)
                  options.steps);
     (void)fflush(stdout); /* so that the seeds are known even if the process crashes */
     for (uint64_t i = 0; i < options.seeds && failures < FAILURES_MAX; i++) {
-        struct contract_steps steps = {.steps = NULL};
+        struct contract_steps steps = {.steps = nullptr};
         if (!contract_run_seed(options.seed + i, profile, options.steps, &steps, &tally)) {
             failures++;
             show_failure(options.seed + i, &options, &steps);

@@ -54,7 +54,7 @@ static bool differs(void *arg, const struct contract_step *steps, size_t n_steps
     size_t *tries = arg;
     bool are_equal;
     (*tries)++;
-    (void)contract_run_play(steps, n_steps, NULL, &are_equal);
+    (void)contract_run_play(steps, n_steps, nullptr, &are_equal);
     return !are_equal;
 }
 
@@ -94,7 +94,7 @@ static size_t count_kind(const struct contract_steps *steps, enum contract_kind 
 static void a_wrong_response_shrinks_to_four_steps(void **state)
 {
     (void)state;
-    struct contract_steps steps = {.steps = NULL};
+    struct contract_steps steps = {.steps = nullptr};
     fault = FAULT_LIE;
     find_shortest(&steps);
     size_t releases = count_kind(&steps, CONTRACT_RELEASE);
@@ -104,10 +104,10 @@ static void a_wrong_response_shrinks_to_four_steps(void **state)
     expect_kind(&steps.steps[steps.n - 1], CONTRACT_RENEW);
     expect_kind(&steps.steps[steps.n - 2], CONTRACT_ACQUIRE);
     bool are_equal;
-    assert_int_equal(contract_run_play(steps.steps, steps.n, NULL, &are_equal), steps.n);
+    assert_int_equal(contract_run_play(steps.steps, steps.n, nullptr, &are_equal), steps.n);
     assert_false(are_equal);
     fault = FAULT_NONE;
-    (void)contract_run_play(steps.steps, steps.n, NULL, &are_equal);
+    (void)contract_run_play(steps.steps, steps.n, nullptr, &are_equal);
     assert_true(are_equal);
     contract_steps_close(&steps);
 }
@@ -115,7 +115,7 @@ static void a_wrong_response_shrinks_to_four_steps(void **state)
 static void an_abort_shrinks_to_two_steps(void **state)
 {
     (void)state;
-    struct contract_steps steps = {.steps = NULL};
+    struct contract_steps steps = {.steps = nullptr};
     fault = FAULT_ABORT;
     find_shortest(&steps);
     assert_int_equal(steps.n, 2);
@@ -163,7 +163,7 @@ static void shrinking_keeps_only_the_needed_steps(void **state)
         {.ids = {1, STEPS}, .n = 2},
         {.ids = {17, 503, 504}, .n = 3},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct needed needed = cases[i];
         struct contract_step *steps = make_steps();
         assert_int_equal(contract_shrink(steps, STEPS, has_all, &needed), needed.n);
@@ -186,7 +186,7 @@ static void shrinking_keeps_one_of_two_sufficient_steps(void **state)
 {
     (void)state;
     struct contract_step *steps = make_steps();
-    assert_int_equal(contract_shrink(steps, STEPS, has_one_of_the_first_two, NULL), 1);
+    assert_int_equal(contract_shrink(steps, STEPS, has_one_of_the_first_two, nullptr), 1);
     assert_uint_in_range(steps[0].id, 1, 2);
     free(steps);
 }
@@ -199,5 +199,5 @@ int main(void)
         cmocka_unit_test(a_wrong_response_shrinks_to_four_steps),
         cmocka_unit_test(an_abort_shrinks_to_two_steps),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -42,7 +42,7 @@ static struct {
 static bool show_file(char *shown, const char *path)
 {
     const char *directory = getenv("DISK_FAULTS_DIR");
-    size_t len = directory == NULL ? 0 : strlen(directory);
+    size_t len = directory == nullptr ? 0 : strlen(directory);
     if (len == 0 || strncmp(path, directory, len) != 0 || (path[len] != 0 && path[len] != '/')) {
         return false;
     }
@@ -75,7 +75,7 @@ static unsigned count_call(const char *name)
 static void trace(const char *line, bool failed)
 {
     const char *path = getenv("DISK_FAULTS_TRACE");
-    int fd = path == NULL ? -1 : open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    int fd = path == nullptr ? -1 : open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
     if (fd >= 0) {
         (void)dprintf(fd, "%s%s\n", failed ? "! " : "", line);
         (void)close(fd);
@@ -85,7 +85,7 @@ static void trace(const char *line, bool failed)
 static int fault_errno(void)
 {
     const char *text = getenv("DISK_FAULTS_ERRNO");
-    return text == NULL ? EIO : (int)strtol(text, NULL, 10);
+    return text == nullptr ? EIO : (int)strtol(text, nullptr, 10);
 }
 
 /* Whether this is the call that fails. */
@@ -102,7 +102,7 @@ static bool fails(const char *operation, const char *path)
     const char *at = getenv("DISK_FAULTS_AT");
     (void)pthread_mutex_lock(&mutex);
     (void)snprintf(line, sizeof line, "%s %u", name, count_call(name));
-    bool failed = at != NULL && strcmp(at, line) == 0;
+    bool failed = at != nullptr && strcmp(at, line) == 0;
     trace(line, failed);
     (void)pthread_mutex_unlock(&mutex);
     if (failed && fault_errno() == -SIGKILL) {
@@ -149,13 +149,13 @@ static void delay(void)
 {
     char text[16] = "";
     const char *path = getenv("DISK_FAULTS_DELAY");
-    int fd = path == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC);
+    int fd = path == nullptr ? -1 : open(path, O_RDONLY | O_CLOEXEC);
     if (fd < 0) {
         return;
     }
-    long ms = read(fd, text, sizeof text - 1) > 0 ? strtol(text, NULL, 10) : 0;
+    long ms = read(fd, text, sizeof text - 1) > 0 ? strtol(text, nullptr, 10) : 0;
     (void)close(fd);
-    (void)nanosleep(&(struct timespec){.tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000}, NULL);
+    (void)nanosleep(&(struct timespec){.tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000}, nullptr);
 }
 
 /* ---- the intercepted functions of libc and libaio ---- */
@@ -168,7 +168,7 @@ ssize_t pwrite(int fd, const void *base, size_t len, off_t offset)
 ssize_t pwritev2(int fd, const struct iovec *parts, int n, off_t offset, int flags)
 {
     static ssize_t (*real)(int, const struct iovec *, int, off_t, int);
-    if (real == NULL) {
+    if (real == nullptr) {
         *(void **)&real = dlsym(RTLD_NEXT, "pwritev2");
     }
     delay();

@@ -17,8 +17,8 @@ int open(const char *path, int flags, ...)
     va_end(arguments);
     const char *hanging = getenv("OPEN_FAULTS_PATH");
     const char *gate = getenv("OPEN_FAULTS_GATE");
-    while (hanging != NULL && gate != NULL && strcmp(path, hanging) == 0 && truncate(gate, 1) == 0) {
-        (void)poll(NULL, 0, 10);
+    while (hanging != nullptr && gate != nullptr && strcmp(path, hanging) == 0 && truncate(gate, 1) == 0) {
+        (void)poll(nullptr, 0, 10);
     }
     return openat(AT_FDCWD, path, flags, mode);
 }

@@ -24,7 +24,7 @@ int open(const char *path, int flags, ...)
     mode_t mode = (flags & O_CREAT) != 0 ? va_arg(arguments, mode_t) : 0;
     va_end(arguments);
     /* GnuTLS needs the device to start. It opens it without O_CLOEXEC, so only calls with that flag fail. */
-    if (strcmp(path, "/dev/urandom") == 0 && (flags & O_CLOEXEC) != 0 && getenv("RANDOM_FAULTS_NO_DEVICE") != NULL) {
+    if (strcmp(path, "/dev/urandom") == 0 && (flags & O_CLOEXEC) != 0 && getenv("RANDOM_FAULTS_NO_DEVICE") != nullptr) {
         errno = ENOENT;
         return -1;
     }

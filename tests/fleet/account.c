@@ -38,7 +38,7 @@ static bool focus_has_name(const struct focus *focus, const char *kind, const ch
 static void status_describe(const struct focus *focus, const struct status *status, struct buffer *text)
 {
     buffer_printf(text, "status exits with %d", status->exit_code);
-    for (const struct finding *finding = status->findings; finding->kind != NULL; finding++) {
+    for (const struct finding *finding = status->findings; finding->kind != nullptr; finding++) {
         if (focus_has_name(focus, finding->kind, finding->name) && finding->next[0] != 0) {
             buffer_printf(text, "; %s %s (%s) \"%s\" Next: %s", finding->name, finding->state, finding->code,
                           finding->cause, finding->next);
@@ -227,7 +227,7 @@ static void run_describe(const struct journal *journal, const struct run *run, s
  * job then. */
 static const struct job_spec *spec_find(const struct journal *journal, int job, int64_t at_ms, bool lists[MACHINES_MAX])
 {
-    const struct job_spec *spec = NULL;
+    const struct job_spec *spec = nullptr;
     for (size_t i = 0; i < journal->entry_count && journal->entries[i].at_ms <= at_ms; i++) {
         const struct journal_entry *entry = &journal->entries[i];
         if ((entry->kind == ENTRY_AGENT_STARTED || entry->kind == ENTRY_AGENT_RELOADED) && !entry->file->has_typo) {
@@ -253,10 +253,10 @@ static void jobs_print(struct focus *focus, const struct breach *breach, FILE *f
 {
     const struct journal *journal = focus->journal;
     const struct job_spec *own = spec_find(journal, breach->job, breach->at_ms, (bool[MACHINES_MAX]){false});
-    for (int job = 0; own != NULL && job < journal->job_count; job++) {
+    for (int job = 0; own != nullptr && job < journal->job_count; job++) {
         bool lists[MACHINES_MAX] = {false};
         const struct job_spec *spec = spec_find(journal, job, breach->at_ms, lists);
-        focus->jobs[job] = spec != NULL && is_relative(own, job, spec);
+        focus->jobs[job] = spec != nullptr && is_relative(own, job, spec);
         if (!focus->jobs[job]) {
             continue;
         }

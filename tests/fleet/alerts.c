@@ -29,8 +29,8 @@ void notifier_set(int index, bool is_on)
 {
     const struct os_program program = {
         .arguments =
-            (const char *[]){"baton", "notify", "--webhook-file", "webhook", "--heartbeat-file", "switch", NULL},
-        .environment = (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", NULL},
+            (const char *[]){"baton", "notify", "--webhook-file", "webhook", "--heartbeat-file", "switch", nullptr},
+        .environment = (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", nullptr},
         .slack_ms = POLL_SLACK_MS,
         .exited = notifier_exited};
     alerts.is_enabled[index] = is_on;
@@ -90,10 +90,10 @@ static char *member_text(const json_t *object, const char *key)
 
 static const struct message *message_parse(const char *body)
 {
-    json_t *document = json_loads(body, 0, NULL);
+    json_t *document = json_loads(body, 0, nullptr);
     const json_t *changes = json_object_get(document, "changes");
     struct message message = {calloc(json_array_size(changes), sizeof(struct change)), json_array_size(changes)};
-    CHECK(json_is_array(changes) && message.changes != NULL);
+    CHECK(json_is_array(changes) && message.changes != nullptr);
     for (size_t i = 0; i < message.change_count; i++) {
         const json_t *change = json_array_get(changes, i);
         message.changes[i] = (struct change){.type = member_text(change, "type"),

@@ -58,7 +58,7 @@ int cluster_leader(void)
     int leader = NO_LEADER;
     for (int i = 0; i < cluster.node_count; i++) {
         struct replica_status status;
-        if (cluster.nodes[i].replica != NULL && node_is_awake(&cluster.nodes[i])) {
+        if (cluster.nodes[i].replica != nullptr && node_is_awake(&cluster.nodes[i])) {
             awake++;
             replica_status(cluster.nodes[i].replica, &status);
             leader = status.role == REPLICA_LEADER && status.ready ? i : leader;
@@ -73,7 +73,7 @@ static void cluster_check_service(void *arg)
     bool serves = cluster_leader() != NO_LEADER;
     if (serves != (cluster.serves_since_ms != 0)) {
         cluster.serves_since_ms = serves ? os_now_ms() : 0;
-        if (cluster.hooks.service_changed != NULL) {
+        if (cluster.hooks.service_changed != nullptr) {
             cluster.hooks.service_changed(serves);
         }
     }
@@ -108,7 +108,7 @@ static void node_log(void *data, const char *line, size_t len)
     os_log(node->machine->name, (struct slice){(const uint8_t *)line, len - 1});
 }
 
-static _Noreturn void node_fail(const struct node *node, const char *why)
+[[noreturn]] static void node_fail(const struct node *node, const char *why)
 {
     (void)fprintf(stderr, "%s has ended itself: %s\n", node->machine->name, why);
     abort();
@@ -130,7 +130,7 @@ static void node_look(struct post *post)
 {
     const struct node *node = post->data;
     service_look_again(node->service);
-    cluster_check_service(NULL);
+    cluster_check_service(nullptr);
 }
 
 static void node_changed(void *arg)
@@ -146,7 +146,7 @@ static void node_event(void *arg, const struct event *event)
     service_record_event(node->service, event);
     bool is_new = event->index > cluster.seen_index ||
                   (event->index == cluster.seen_index && event->number > cluster.seen_number);
-    if (is_new && cluster.hooks.event != NULL) {
+    if (is_new && cluster.hooks.event != nullptr) {
         cluster.seen_index = event->index;
         cluster.seen_number = event->number;
         cluster.hooks.event(event);
@@ -163,7 +163,7 @@ static void node_skipped(void *arg)
 
 static void node_report(int index, bool is_on)
 {
-    if (cluster.hooks.node_changed != NULL) {
+    if (cluster.hooks.node_changed != nullptr) {
         cluster.hooks.node_changed(index, is_on);
     }
 }
@@ -171,7 +171,7 @@ static void node_report(int index, bool is_on)
 /* A node that is named like its host gets no boot id. This tests that the name alone links the node to the host. */
 static const char *node_boot_id(const struct node *node)
 {
-    return node->host != NULL && strcmp(node->host->host, node->machine->name) != 0 ? node->host->boot_id : NULL;
+    return node->host != nullptr && strcmp(node->host->host, node->machine->name) != 0 ? node->host->boot_id : nullptr;
 }
 
 static void node_open_replica(struct node *node)
@@ -211,7 +211,7 @@ void node_start(int index)
     struct node *node = &cluster.nodes[index];
     struct error_text error;
     node->is_enabled = true;
-    if (node->machine->running || node->lacks_power || (node->host != NULL && !node->host->is_on)) {
+    if (node->machine->running || node->lacks_power || (node->host != nullptr && !node->host->is_on)) {
         return;
     }
     sim_node_power_on(node->machine);
@@ -252,9 +252,9 @@ static void node_end(int index, enum sim_death death)
     replica_crash(node->replica);
     storage_crash(node->storage);
     sim_node_kill_end(node->machine);
-    node->replica = NULL;
+    node->replica = nullptr;
     node_report(index, false);
-    cluster_check_service(NULL);
+    cluster_check_service(nullptr);
 }
 
 void node_kill(int index)
@@ -302,7 +302,7 @@ void node_pause(int index, int64_t ms)
         sim_node_resume(node->machine);
     }
     node_report(index, ms == 0);
-    cluster_check_service(NULL);
+    cluster_check_service(nullptr);
 }
 
 void node_step_clock(int index, int64_t ms)
@@ -394,7 +394,7 @@ void node_restore(int index, const struct buffer *file, void (*wait)(int64_t ms)
     }
     sim_node_kill_begin(tool, SIM_KILLED);
     sim_node_kill_end(tool);
-    tool->disk = NULL;
+    tool->disk = nullptr;
     lock_table_close(founding.table);
     cluster.seen_index = 0;
 }
@@ -426,7 +426,7 @@ void cluster_open(struct sim_world *world, int nodes, struct cluster_hooks hooks
     cluster.world = world;
     cluster.node_count = nodes;
     cluster.hooks = hooks;
-    cluster.hooks.request = hooks.request != NULL ? hooks.request : service_request;
+    cluster.hooks.request = hooks.request != nullptr ? hooks.request : service_request;
     size_t len = (size_t)snprintf(cluster.endpoints, sizeof cluster.endpoints, "BATON_ENDPOINT");
     for (int i = 0; i < cluster.node_count; i++) {
         node_open(&cluster.nodes[i], i);

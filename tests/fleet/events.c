@@ -54,7 +54,7 @@ static void incident_begin(void *arg)
     event_counts[kind - event_kinds]++;
     incident->end_ms = os_now_ms() + incident->duration_ms;
     incident_follow(incident);
-    if (kind->end != NULL) {
+    if (kind->end != nullptr) {
         host->is_faulty = host->is_faulty || kind->needs_sound_host;
         incident->next = events.lasting;
         events.lasting = incident;
@@ -87,7 +87,7 @@ static struct incident *incident_draw(const struct event_kind *kind, struct host
 {
     struct incident incident = {.kind = kind, .host = host, .job = job};
     incident.is_everywhere = chance(50);
-    if (incident.kind->end != NULL) {
+    if (incident.kind->end != nullptr) {
         incident.duration_ms = draw_span(incident.kind->most_ms / 2000 + SECOND_MS, incident.kind->most_ms);
     }
     return copy_of(&incident, sizeof incident);
@@ -176,7 +176,7 @@ static void events_draw_next(void *arg)
     } else {
         after(chance(60) ? firing_lead_ms(incident->job) : 0, incident_begin, incident);
     }
-    after(draw(0, 2 * events.gap_ms), events_draw_next, NULL);
+    after(draw(0, 2 * events.gap_ms), events_draw_next, nullptr);
 }
 
 /* Schedules a pause or an outage that is still in force when the command ends, so that the reboot has to wait. */
@@ -198,10 +198,10 @@ void events_notice_run(int machine, int job, int64_t duration_ms)
         events_delay_reboot(machine, job, duration_ms);
     }
     struct incident *incident = events.ambush;
-    if (incident == NULL || chance(50)) {
+    if (incident == nullptr || chance(50)) {
         return;
     }
-    events.ambush = NULL;
+    events.ambush = nullptr;
     incident->host = chance(70) ? &fleet.hosts[machine] : incident->host;
     incident->job = job;
     int64_t delay_ms = chance(70) ? draw(0, duration_ms) : duration_ms + draw(-2 * SECOND_MS, 2 * SECOND_MS);
@@ -228,7 +228,7 @@ void events_notice_checks(int machine, int job)
 
 static void events_end(bool ends_intended)
 {
-    for (struct incident *incident = events.lasting; incident != NULL; incident = incident->next) {
+    for (struct incident *incident = events.lasting; incident != nullptr; incident = incident->next) {
         if (ends_intended || !incident->kind->is_intended) {
             incident_end(incident);
         }
@@ -307,7 +307,7 @@ static void blackouts_plan(void)
     uint64_t count = fleet.options.seed > FIXED_SEEDS ? rng_below(&rng, 4) : 0;
     for (uint64_t i = 0; i < count; i++) {
         after((int64_t)rng_between(&rng, 5 * MINUTE_MS, (uint64_t)(fleet.options.hours * HOUR_MS)), blackout_draw,
-              NULL);
+              nullptr);
     }
 }
 
@@ -315,7 +315,7 @@ void events_begin(void)
 {
     CHECK(event_kind_count <= EVENT_KINDS_MAX);
     unsigned percent = (unsigned)draw(20, 70);
-    if (fleet.options.event != NULL) {
+    if (fleet.options.event != nullptr) {
         events.total_weight = events.weights[event_kind_find(fleet.options.event)] = 1;
     } else {
         night_plan();
@@ -328,6 +328,6 @@ void events_begin(void)
         }
     }
     events.gap_ms = draw_span(6 * MINUTE_MS, HOUR_MS);
-    after(draw(5 * MINUTE_MS, 30 * MINUTE_MS), events_draw_next, NULL);
-    after(fleet.calm_ms - os_now_ms(), events_calm, NULL);
+    after(draw(5 * MINUTE_MS, 30 * MINUTE_MS), events_draw_next, nullptr);
+    after(fleet.calm_ms - os_now_ms(), events_calm, nullptr);
 }

@@ -36,7 +36,7 @@ bool chance(unsigned percent)
 
 void after(int64_t delay_ms, void (*run)(void *arg), void *arg)
 {
-    (void)sim_schedule(&fleet.world, NULL, (uint64_t)delay_ms * SIM_MS, SIM_SCENARIO, run, arg);
+    (void)sim_schedule(&fleet.world, nullptr, (uint64_t)delay_ms * SIM_MS, SIM_SCENARIO, run, arg);
 }
 
 void record(struct journal_entry entry)
@@ -65,19 +65,19 @@ void note(const char *format, ...)
 void *copy_of(const void *memory, size_t size)
 {
     void *copy = malloc(size);
-    CHECK(copy != NULL);
+    CHECK(copy != nullptr);
     return memcpy(copy, memory, size);
 }
 
 char *text_of(const char *text)
 {
-    return text != NULL ? copy_of(text, strlen(text) + 1) : copy_of("", 1);
+    return text != nullptr ? copy_of(text, strlen(text) + 1) : copy_of("", 1);
 }
 
 void file_write(const char *path, struct slice text)
 {
     FILE *file = fopen(path, "we");
-    CHECK(file != NULL && fwrite(text.base, 1, text.len, file) == text.len && fclose(file) == 0);
+    CHECK(file != nullptr && fwrite(text.base, 1, text.len, file) == text.len && fclose(file) == 0);
 }
 
 /* Draws the options that were not given. A few small fleets run for 8 days, long enough for a second weekly firing and
@@ -133,7 +133,7 @@ static void hosts_begin(void *arg)
     (void)arg;
     fleet.has_node_names = fleet.options.nodes > 1 && fleet.options.hosts >= fleet.options.nodes && chance(30);
     for (int i = 0; i < fleet.options.hosts; i++) {
-        host_boot(&fleet.hosts[host_add(NULL)]);
+        host_boot(&fleet.hosts[host_add(nullptr)]);
     }
     nodes_place();
     alerts_open();
@@ -163,7 +163,7 @@ void fleet_run(const struct fleet_options *options)
     cluster_open(
         &fleet.world, fleet.options.nodes,
         (struct cluster_hooks){.node_changed = node_record, .service_changed = service_record, .event = runs_observe});
-    after(20 * SECOND_MS, hosts_begin, NULL);
+    after(20 * SECOND_MS, hosts_begin, nullptr);
     while (os_now_ms() < fleet.calm_ms + CALM_MS) {
         CHECK(sim_step(&fleet.world));
         if (fleet.world.failed) {

@@ -12,7 +12,7 @@
 #include "journal.h"
 #include "os/os.h"
 
-_Static_assert((int)NO_LEADER == (int)NONE, "incidents compare the leader with NONE");
+static_assert((int)NO_LEADER == (int)NONE, "incidents compare the leader with NONE");
 
 /* A number other than the seed that is 0 is drawn at random from the seed. */
 struct fleet_options {

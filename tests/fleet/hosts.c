@@ -54,7 +54,7 @@ static void agent_tend(void *arg);
 /* An agent that rejects its file tries for up to 2 s to tell the service, before it exits. */
 static bool agent_is_starting(const struct host *host)
 {
-    bool has_typo = host->loaded != NULL && host->loaded->has_typo;
+    bool has_typo = host->loaded != nullptr && host->loaded->has_typo;
     return host->agent != 0 && os_now_ms() < host->started_ms + (has_typo ? 3 : 1) * SECOND_MS;
 }
 
@@ -69,7 +69,7 @@ static void agent_exited(void *context, int status, const char *output)
         sim_fail(&fleet.world, "the agent of %s has ended unasked, with wait status %#x", host->machine.name, status);
     }
     host_record(host, WIFSIGNALED(status) ? ENTRY_AGENT_KILLED : ENTRY_AGENT_EXITED, false);
-    host->loaded = host->is_stopping || !host->machine.is_on ? NULL : host->loaded;
+    host->loaded = host->is_stopping || !host->machine.is_on ? nullptr : host->loaded;
     host->agent = 0;
     host->is_stopping = false;
     after(draw(SECOND_MS, 5 * SECOND_MS), agent_tend, host);
@@ -82,8 +82,8 @@ static void agent_start(struct host *host)
     (void)snprintf(path, sizeof path, HERE "%s.yaml", host->machine.name);
     (void)snprintf(state, sizeof state, "STATE_DIRECTORY=" HERE "%s", host->machine.name);
     const struct os_program program = {
-        .arguments = (const char *[]){"baton", "agent", "--config", path, NULL},
-        .environment = (const char *[]){cluster_endpoints(), state, "BATON_CLIENT_CONFIG=/dev/null", NULL},
+        .arguments = (const char *[]){"baton", "agent", "--config", path, nullptr},
+        .environment = (const char *[]){cluster_endpoints(), state, "BATON_CLIENT_CONFIG=/dev/null", nullptr},
         .exited = agent_exited,
         .context = host};
     host->agent = machine_spawn(&host->machine, &program);
@@ -162,19 +162,19 @@ int host_add(const struct host *original)
     }
     struct host *host = &fleet.hosts[fleet.journal.machine_count++];
     struct machine *machine = &host->machine;
-    int number = original != NULL ? host_index(original) : index;
+    int number = original != nullptr ? host_index(original) : index;
     if (fleet.has_node_names) {
         (void)snprintf(machine->host, sizeof machine->host, "n%d", number + 1);
     } else {
         (void)snprintf(machine->host, sizeof machine->host, "db-%c", 'a' + number);
     }
-    (void)snprintf(machine->name, sizeof machine->name, original != NULL ? "%.4s-clone%d" : "%.4s", machine->host,
+    (void)snprintf(machine->name, sizeof machine->name, original != nullptr ? "%.4s-clone%d" : "%.4s", machine->host,
                    index);
     memcpy(fleet.journal.hosts[index], machine->host, NAME_BYTES);
     machine->skew_ms = draw(-JOURNAL_SKEW_MS, JOURNAL_SKEW_MS);
     machine->loss_per_mille = chance(30) ? (unsigned)draw(1, 20) : 0;
     for (int job = 0; job < JOBS_MAX; job++) {
-        host->lists[job] = original != NULL ? original->lists[job] : index == 0 || chance(88);
+        host->lists[job] = original != nullptr ? original->lists[job] : index == 0 || chance(88);
     }
     CHECK(mkdir(machine->name, 0700) == 0);
     host_deploy(host);
@@ -189,7 +189,7 @@ void host_boot(struct host *host)
     }
     if (!host->machine.is_on) {
         machine_power_on(&host->machine);
-        host->loaded = NULL;
+        host->loaded = nullptr;
         host->awaits_boot = false;
         for (int job = 0; job < JOBS_MAX; job++) {
             host->ready_ms[job] = os_now_ms() + draw_span(SECOND_MS, MINUTE_MS);

@@ -100,7 +100,7 @@ static bool stale_boot_begin(struct incident *incident)
 /* The number of new hosts is limited, because a seed's CPU time grows faster than its number of hosts. */
 static bool host_join(struct incident *incident)
 {
-    int index = fleet.journal.machine_count < fleet.options.hosts + JOINS_MAX ? host_add(NULL) : NONE;
+    int index = fleet.journal.machine_count < fleet.options.hosts + JOINS_MAX ? host_add(nullptr) : NONE;
     (void)incident;
     if (index != NONE) {
         host_boot(&fleet.hosts[index]);
@@ -516,7 +516,7 @@ static bool night_type(struct incident *incident)
 static bool ack_type(struct incident *incident)
 {
     const struct status *status = probe_newest();
-    for (size_t i = 0; status != NULL && i < status->finding_count; i++) {
+    for (size_t i = 0; status != nullptr && i < status->finding_count; i++) {
         const struct finding *finding = &status->findings[i];
         int job = job_find(finding->name, strlen(finding->name));
         if (job != NONE && strcmp(finding->state, "failing") == 0 && chance(70)) {
@@ -570,7 +570,7 @@ static bool read_type(struct incident *incident)
 {
     static const char *const verbs[] = {"status",       "firings",       "runs",          "show",
                                         "schedule get", "next --prefix", "hosts --prefix"};
-    operator_type("baton %s %s", verbs[draw(0, sizeof verbs / sizeof verbs[0] - 1)], job_name(incident));
+    operator_type("baton %s %s", verbs[draw(0, _Countof(verbs) - 1)], job_name(incident));
     return true;
 }
 
@@ -587,7 +587,7 @@ const struct event_kind event_kinds[] = {
     {"host cut off", cut_begin, host_recover, .needs_sound_host = true, .most_ms = 4 * HOUR_MS},
     {"clock wrong", clock_step, host_recover, .needs_sound_host = true, .most_ms = 8 * HOUR_MS},
     {"boot with a late clock", stale_boot_begin, host_recover, .needs_sound_host = true, .most_ms = 12 * HOUR_MS},
-    {"host joins", host_join, .end = NULL},
+    {"host joins", host_join, .end = nullptr},
     {"host dies", host_die, .needs_sound_host = true},
     {"host dies in its next reboot", reboot_doom, .hits_checks = true},
     {"boots stall", boots_stall, boots_repair, .hits_checks = true, .most_ms = 12 * HOUR_MS},
@@ -605,24 +605,24 @@ const struct event_kind event_kinds[] = {
     {"nodes paused", nodes_fail, nodes_recover, NODES_PAUSED, .most_ms = 20 * MINUTE_MS},
     {"notifiers stopped", notifiers_stop, notifiers_start, .most_ms = 4 * HOUR_MS},
     {"receiver refuses", receiver_break, receiver_repair, .most_ms = 8 * HOUR_MS},
-    {"job edited", edit_change, .end = NULL},
-    {"parallel or on_error edited", edit_turns, .end = NULL},
-    {"job added", edit_add, .end = NULL},
-    {"job removed", edit_remove, .end = NULL},
-    {"job added to or removed from a host", edit_move, .end = NULL},
+    {"job edited", edit_change, .end = nullptr},
+    {"parallel or on_error edited", edit_turns, .end = nullptr},
+    {"job added", edit_add, .end = nullptr},
+    {"job removed", edit_remove, .end = nullptr},
+    {"job added to or removed from a host", edit_move, .end = nullptr},
     {"typo", typo_begin, typo_end, .most_ms = 12 * HOUR_MS},
-    {"trigger", trigger_type, .end = NULL},
-    {"rerun", rerun_type, .end = NULL},
+    {"trigger", trigger_type, .end = nullptr},
+    {"rerun", rerun_type, .end = nullptr},
     {"stop", verb_type, .argument = VERB_STOP},
     {"revoke", verb_type, .argument = VERB_REVOKE},
-    {"resume --halt", resume_halt_type, .end = NULL},
-    {"resume --without", resume_without_type, .end = NULL},
-    {"trigger --remaining", remaining_type, .end = NULL},
+    {"resume --halt", resume_halt_type, .end = nullptr},
+    {"resume --without", resume_without_type, .end = nullptr},
+    {"trigger --remaining", remaining_type, .end = nullptr},
     {"pause", pause_type, resume_type, .is_intended = true, .most_ms = 12 * HOUR_MS},
     {"freeze", freeze_type, unfreeze_type, .is_intended = true, .most_ms = 4 * HOUR_MS},
     {"ack", ack_type, unack_type, .is_intended = true, .most_ms = 12 * HOUR_MS},
-    {"drain", drain_type, .end = NULL},
-    {"one-off run", one_off_type, .end = NULL},
+    {"drain", drain_type, .end = nullptr},
+    {"one-off run", one_off_type, .end = nullptr},
     {"read", read_type, .is_rare = true},
     /* The fixed seeds draw only the kinds above. */
     {"planned pause", planned_pause_type, resume_type, .is_intended = true, .most_ms = 6 * HOUR_MS},
@@ -631,7 +631,7 @@ const struct event_kind event_kinds[] = {
     {"maintenance night", night_type, unfreeze_type, .is_intended = true, .stops_hosts = true, .most_ms = 4 * HOUR_MS},
     {"blackout", blackout_begin, blackout_end, .most_ms = 6 * HOUR_MS},
 };
-const size_t event_kind_count = sizeof event_kinds / sizeof event_kinds[0];
+const size_t event_kind_count = _Countof(event_kinds);
 
 /* Adding a kind changes all of a seed's random draws. So the fixed seeds of run.sh draw only from the older kinds,
  * which keeps their histories and their running time. */

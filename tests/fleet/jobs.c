@@ -29,7 +29,7 @@ static void timetable_draw(struct job_spec *spec)
     static const int hours[] = {1, 1, 1, 1, 1, 2, 2, 2, 3, 4, 6, 12, 24, 24, 7 * 24};
     int64_t step_ms = chance(60) ? HOUR_MS : 5 * MINUTE_MS;
     int64_t at_ms = (draw(os_now_ms(), MAX(fleet.calm_ms, os_now_ms())) / step_ms + 1) * step_ms;
-    spec->period_ms = chance(8) ? 0 : hours[draw(0, sizeof hours / sizeof hours[0] - 1)] * HOUR_MS;
+    spec->period_ms = chance(8) ? 0 : hours[draw(0, _Countof(hours) - 1)] * HOUR_MS;
     spec->offset_ms = spec->period_ms != 0 ? at_ms % spec->period_ms : chance(60) ? at_ms : NEVER;
 }
 
@@ -275,7 +275,7 @@ static void cron_render(struct buffer *text, const struct job_spec *spec)
                       is_manual ? "" : journal_format_time(spec->offset_ms, time));
         return;
     }
-    CHECK(gmtime_r(&(time_t){spec->offset_ms / SECOND_MS}, &at) != NULL);
+    CHECK(gmtime_r(&(time_t){spec->offset_ms / SECOND_MS}, &at) != nullptr);
     if (spec->period_ms == WEEK_MS) {
         buffer_printf(text, "%d %d * * %d", at.tm_min, at.tm_hour, at.tm_wday);
     } else if (spec->period_ms == DAY_MS) {

@@ -10,7 +10,7 @@ static void *grow(void *items, size_t count, size_t size)
         return items;
     }
     void *grown = realloc(items, (count == 0 ? 1 : 2 * count) * size);
-    if (grown == NULL) {
+    if (grown == nullptr) {
         abort();
     }
     return grown;
@@ -46,7 +46,7 @@ const char *journal_format_time(int64_t at_ms, char text[TIME_BYTES])
 {
     struct tm parts;
     time_t seconds = (time_t)(at_ms / SECOND_MS);
-    if (at_ms == NEVER || gmtime_r(&seconds, &parts) == NULL) {
+    if (at_ms == NEVER || gmtime_r(&seconds, &parts) == nullptr) {
         return "never";
     }
     (void)strftime(text, TIME_BYTES, "%Y-%m-%d %H:%M:%S", &parts);

@@ -32,7 +32,7 @@ static size_t walk_number(const struct walk *walk, size_t number)
 /* When loading, `text` is the stale pointer from the file. It only tells whether there was a string. */
 static char *walk_text(const struct walk *walk, const char *text)
 {
-    return text != NULL ? walk_memory(walk, text, walk_number(walk, walk->loads ? 0 : strlen(text)), 1) : NULL;
+    return text != nullptr ? walk_memory(walk, text, walk_number(walk, walk->loads ? 0 : strlen(text)), 1) : nullptr;
 }
 
 static const struct action *walk_action(const struct walk *walk, const struct action *original)
@@ -53,7 +53,7 @@ static const struct status *walk_status(struct walk *walk, const struct status *
     status->findings = walk_memory(walk, status->findings, status->finding_count, sizeof *status->findings);
     for (struct finding *at = status->findings; at < status->findings + status->finding_count; at++) {
         char **texts[] = {&at->kind, &at->name, &at->state, &at->code, &at->cause, &at->next};
-        for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        for (size_t i = 0; i < _Countof(texts); i++) {
             *texts[i] = walk_text(walk, *texts[i]);
         }
     }
@@ -67,7 +67,7 @@ static const struct message *walk_message(const struct walk *walk, const struct 
     message->changes = walk_memory(walk, message->changes, message->change_count, sizeof *message->changes);
     for (struct change *at = message->changes; at < message->changes + message->change_count; at++) {
         char **texts[] = {&at->type, &at->name, &at->state, &at->reason, &at->host, &at->firing};
-        for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        for (size_t i = 0; i < _Countof(texts); i++) {
             *texts[i] = walk_text(walk, *texts[i]);
         }
     }

@@ -8,11 +8,11 @@ enum { LINE_BYTES = 1024 };
 bool known_read(struct known_list *list, const char *path)
 {
     FILE *file = fopen(path, "re");
-    if (file == NULL) {
+    if (file == nullptr) {
         (void)fprintf(stderr, "can't read %s: %s\n", path, strerror(errno));
         return false;
     }
-    for (char line[LINE_BYTES]; list->count < KNOWN_MAX && fgets(line, sizeof line, file) != NULL;) {
+    for (char line[LINE_BYTES]; list->count < KNOWN_MAX && fgets(line, sizeof line, file) != nullptr;) {
         line[strcspn(line, "#\n")] = 0;
         if (line[strspn(line, " ")] != 0) {
             list->patterns[list->count++] = strdup(line);
@@ -29,7 +29,7 @@ bool known_read(struct known_list *list, const char *path)
 static bool has_word(const char *words, const char *word)
 {
     size_t len = strlen(word);
-    for (const char *at = words; (at = strstr(at, word)) != NULL; at += len) {
+    for (const char *at = words; (at = strstr(at, word)) != nullptr; at += len) {
         if ((at == words || at[-1] == ' ') && (at[len] == ' ' || at[len] == 0)) {
             return true;
         }
@@ -40,10 +40,10 @@ static bool has_word(const char *words, const char *word)
 static bool pattern_matches(const char *pattern, const struct breach *breach)
 {
     char words[LINE_BYTES];
-    char *rest = NULL;
+    char *rest = nullptr;
     (void)snprintf(words, sizeof words, "%s", pattern);
     bool matches = strcmp(strtok_r(words, " ", &rest), breach->rule) == 0;
-    for (const char *word; matches && (word = strtok_r(NULL, " ", &rest)) != NULL;) {
+    for (const char *word; matches && (word = strtok_r(nullptr, " ", &rest)) != nullptr;) {
         matches = word[0] == '!' ? !has_word(breach->circumstances, word + 1) : has_word(breach->circumstances, word);
     }
     return matches;

@@ -97,7 +97,7 @@ static void verdict_add(void *context, const struct breach *breach)
         verdict->totals->known_counts[known]++;
         verdict->totals->known_seeds[known] = fleet.options.seed;
     }
-    if (options->rule != NULL ? strncmp(breach->rule, options->rule, strlen(options->rule)) != 0 : known != NONE) {
+    if (options->rule != nullptr ? strncmp(breach->rule, options->rule, strlen(options->rule)) != 0 : known != NONE) {
         verdict->known++;
         return;
     }
@@ -105,7 +105,7 @@ static void verdict_add(void *context, const struct breach *breach)
     *(is_harm ? &verdict->harms : &verdict->explanations) += 1;
     size_t len = (size_t)snprintf(signature, sizeof signature, "%s [%s]", breach->rule, breach->circumstances);
     if (verdict->signatures.len > 0 &&
-        memmem(verdict->signatures.base, verdict->signatures.len, signature, len) != NULL) {
+        memmem(verdict->signatures.base, verdict->signatures.len, signature, len) != nullptr) {
         return;
     }
     buffer_printf(&verdict->signatures, "%s\n", signature);
@@ -123,12 +123,12 @@ static bool journal_obtain(const struct options *options)
     if (!options->replays) {
         fleet_run(&options->fleet);
     }
-    if (options->journals == NULL) {
+    if (options->journals == nullptr) {
         return true;
     }
     (void)snprintf(path, sizeof path, "%s/%" PRIu64, options->journals, options->fleet.seed);
     FILE *file = fopen(path, options->replays ? "re" : "we");
-    if (file == NULL) {
+    if (file == nullptr) {
         (void)fprintf(stderr, "can't open %s: %s\n", path, strerror(errno));
         return false;
     }
@@ -153,7 +153,7 @@ static void journal_print(const struct journal *journal)
 static int seed_simulate(const struct options *options, struct totals *totals)
 {
     const struct journal *journal = &fleet.journal;
-    char *report = NULL;
+    char *report = nullptr;
     size_t len = 0;
     if (!journal_obtain(options)) {
         return EXIT_FAILURE;
@@ -162,7 +162,7 @@ static int seed_simulate(const struct options *options, struct totals *totals)
         journal_print(journal);
     }
     struct verdict verdict = {options, totals, open_memstream(&report, &len), .known = 0};
-    CHECK(verdict.report != NULL);
+    CHECK(verdict.report != nullptr);
     const struct judge_counts counts = judge_journal(journal, verdict_add, &verdict);
     totals->followed_advice += counts.followed_advice;
     totals->judged_advice += counts.judged_advice;
@@ -210,8 +210,8 @@ struct batch {
 static void worker_start(struct worker *worker, struct options *options, struct totals *totals)
 {
     const char *top = getenv("TMPDIR");
-    (void)snprintf(worker->directory, sizeof worker->directory, "%s/baton-fleet.XXXXXX", top != NULL ? top : "/tmp");
-    CHECK(mkdtemp(worker->directory) != NULL && fflush(stdout) == 0);
+    (void)snprintf(worker->directory, sizeof worker->directory, "%s/baton-fleet.XXXXXX", top != nullptr ? top : "/tmp");
+    CHECK(mkdtemp(worker->directory) != nullptr && fflush(stdout) == 0);
     worker->seed = options->fleet.seed;
     worker->pid = fork();
     CHECK(worker->pid >= 0);
@@ -261,7 +261,7 @@ static bool workers_wait(struct worker *workers, const struct fleet_options *giv
         count_print("hosts", given->hosts);
         count_print("jobs", given->jobs);
         count_print("nodes", given->nodes);
-        if (given->event != NULL) {
+        if (given->event != nullptr) {
             printf(" --event '%s'", given->event);
         }
         puts(given->is_patching ? " --patching" : "");
@@ -284,23 +284,23 @@ static bool totals_print(const struct totals *totals, const struct options *opti
     size_t kinds = event_kinds_drawn(options->fleet.seed - 1); /* those that the last seed draws from */
     const char *only = options->fleet.event;
     for (size_t kind = 0; !options->replays && kind < event_kind_count; kind++) {
-        bool is_expected = only != NULL ? strcmp(only, event_kinds[kind].name) == 0
+        bool is_expected = only != nullptr ? strcmp(only, event_kinds[kind].name) == 0
                                         : seeds >= COVERING_SEEDS && kind < kinds && !event_kinds[kind].is_rare;
         if (is_expected && totals->events[kind] == 0) {
             printf("FAILED: this event never happened: %s\n", event_kinds[kind].name);
             is_covered = false;
         }
     }
-    if (seeds >= COVERING_SEEDS && options->fleet.event == NULL &&
+    if (seeds >= COVERING_SEEDS && options->fleet.event == nullptr &&
         (totals->failed_reboots == 0 || totals->failed_reboots == totals->reboots)) {
         printf("FAILED: no reboot succeeded, or none failed\n");
         is_covered = false;
     }
-    if (seeds >= NIGHT_SEEDS && options->fleet.event == NULL && totals->night_firings == 0) {
+    if (seeds >= NIGHT_SEEDS && options->fleet.event == nullptr && totals->night_firings == 0) {
         printf("FAILED: no firing came due in a maintenance night\n");
         is_covered = false;
     }
-    if (seeds >= ADVICE_SEEDS && options->fleet.event == NULL &&
+    if (seeds >= ADVICE_SEEDS && options->fleet.event == nullptr &&
         (totals->judged_advice < seeds || 100 * totals->judged_advice < JUDGED_PERCENT * totals->followed_advice)) {
         printf("FAILED: too little advice was judged: at least %d%% must be, and one command for each seed\n",
                JUDGED_PERCENT);
@@ -326,7 +326,7 @@ static void failures_print(const char *kind, uint64_t breaches, const char *whic
 static int seeds_run(struct options *options)
 {
     static struct worker workers[WORKERS_MAX];
-    struct totals *totals = mmap(NULL, sizeof *totals, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    struct totals *totals = mmap(nullptr, sizeof *totals, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     static struct batch batch;
     uint64_t started = 0;
     uint64_t passed = 0;
@@ -390,13 +390,13 @@ static bool option_apply(struct options *options, int letter)
     case 'p':
         return drawn->is_patching = true;
     case 'k':
-        return (options->known_path = optarg) != NULL;
+        return (options->known_path = optarg) != nullptr;
     case 'r':
-        return (options->rule = optarg) != NULL;
+        return (options->rule = optarg) != nullptr;
     case 'S':
     case 'R':
         options->replays = letter == 'R';
-        return (options->journals = realpath(optarg, NULL)) != NULL;
+        return (options->journals = realpath(optarg, nullptr)) != nullptr;
     case 'H':
         return count_parse(optarg, 60 * 24, &drawn->hours);
     case 'h':
@@ -416,15 +416,15 @@ static bool option_apply(struct options *options, int letter)
 int main(int argc, char **argv)
 {
     static const struct option names[] = {
-        {"seeds", 1, NULL, 's'},    {"from", 1, NULL, 'f'},      {"fresh", 0, NULL, 'F'},   {"workers", 1, NULL, 'w'},
-        {"lines", 1, NULL, 'l'},    {"fail-fast", 0, NULL, 'x'}, {"verbose", 0, NULL, 'v'}, {"known", 1, NULL, 'k'},
-        {"rule", 1, NULL, 'r'},     {"hours", 1, NULL, 'H'},     {"hosts", 1, NULL, 'h'},   {"jobs", 1, NULL, 'j'},
-        {"nodes", 1, NULL, 'n'},    {"save", 1, NULL, 'S'},      {"replay", 1, NULL, 'R'},  {"event", 1, NULL, 'e'},
-        {"patching", 0, NULL, 'p'}, {NULL, 0, NULL, 0}};
+        {"seeds", 1, nullptr, 's'},    {"from", 1, nullptr, 'f'},      {"fresh", 0, nullptr, 'F'},   {"workers", 1, nullptr, 'w'},
+        {"lines", 1, nullptr, 'l'},    {"fail-fast", 0, nullptr, 'x'}, {"verbose", 0, nullptr, 'v'}, {"known", 1, nullptr, 'k'},
+        {"rule", 1, nullptr, 'r'},     {"hours", 1, nullptr, 'H'},     {"hosts", 1, nullptr, 'h'},   {"jobs", 1, nullptr, 'j'},
+        {"nodes", 1, nullptr, 'n'},    {"save", 1, nullptr, 'S'},      {"replay", 1, nullptr, 'R'},  {"event", 1, nullptr, 'e'},
+        {"patching", 0, nullptr, 'p'}, {nullptr, 0, nullptr, 0}};
     static struct options options = {
         .fleet.seed = 1, .seeds = 1, .workers = 1, .lines = 40, .known_path = KNOWN_BREACHES};
     bool is_valid = true;
-    for (int letter; is_valid && (letter = getopt_long(argc, argv, "", names, NULL)) != -1;) {
+    for (int letter; is_valid && (letter = getopt_long(argc, argv, "", names, nullptr)) != -1;) {
         is_valid = option_apply(&options, letter);
     }
     if (!is_valid || optind < argc) {

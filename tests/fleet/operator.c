@@ -35,8 +35,8 @@ static enum verb verb_find(const char *word)
         [VERB_RESUME] = "resume",   [VERB_FREEZE] = "freeze", [VERB_UNFREEZE] = "unfreeze", [VERB_DRAIN] = "drain",
         [VERB_UNDRAIN] = "undrain", [VERB_HOST_RM] = "host",  [VERB_RUN] = "run",           [VERB_ACK] = "ack",
         [VERB_UNACK] = "unack"};
-    for (size_t verb = 0; verb < sizeof verbs / sizeof verbs[0]; verb++) {
-        if (verbs[verb] != NULL && strcmp(verbs[verb], word) == 0) {
+    for (size_t verb = 0; verb < _Countof(verbs); verb++) {
+        if (verbs[verb] != nullptr && strcmp(verbs[verb], word) == 0) {
             return (enum verb)verb;
         }
     }
@@ -51,7 +51,7 @@ static void command_read_word(struct command *command, const char *word, const c
     if (action->job == NONE && action->machine == NONE) {
         const char *at = strchr(word, '@');
         action->job = job_find(word, strcspn(word, "@"));
-        action->machine = host_find(at != NULL ? at + 1 : word);
+        action->machine = host_find(at != nullptr ? at + 1 : word);
     }
     if (strcmp(word, "--halt") == 0) {
         action->verb = VERB_RESUME_HALT;
@@ -65,19 +65,19 @@ static void command_read_word(struct command *command, const char *word, const c
         action->is_forced = true;
     } else if (strcmp(word, "--min-hold") == 0) {
         action->verb = VERB_SET_POLICY;
-        action->min_hold_ms = strtol(value, NULL, 10) * SECOND_MS;
+        action->min_hold_ms = strtol(value, nullptr, 10) * SECOND_MS;
     } else if (strcmp(word, "rm") == 0 && strcmp(command->words[1], "schedule") == 0) {
         action->verb = VERB_RM_POLICY;
     } else if (strcmp(word, "--timetable") == 0) { /* `schedule rm --timetable` leaves the policy alone */
         action->verb = VERB_READ;
     } else if (strcmp(word, "--for") == 0) {
-        command->for_ms = strtol(value, NULL, 10) * SECOND_MS;
+        command->for_ms = strtol(value, nullptr, 10) * SECOND_MS;
     } else if (strcmp(word, "--from") == 0) {
-        CHECK(strptime(value, "%Y-%m-%dT%H:%M:%SZ", &parts) != NULL);
+        CHECK(strptime(value, "%Y-%m-%dT%H:%M:%SZ", &parts) != nullptr);
         action->from_ms = timegm(&parts) * SECOND_MS;
         action->verb = action->verb == VERB_PAUSE ? VERB_PLAN_PAUSE : VERB_CANCEL_PAUSE;
     } else if (strcmp(word, "--firing") == 0) {
-        CHECK(strptime(value, "%Y-%m-%dT%H:%M:%SZ", &parts) != NULL);
+        CHECK(strptime(value, "%Y-%m-%dT%H:%M:%SZ", &parts) != nullptr);
         action->rerun_ms = timegm(&parts) * SECOND_MS;
     }
 }
@@ -87,9 +87,9 @@ static struct command *command_parse(const char *line)
 {
     struct command command = {.action = {.job = NONE, .machine = NONE, .until_ms = NEVER, .line = text_of(line)}};
     size_t count = 0;
-    for (char *rest = text_of(line), *word; (word = strsep(&rest, " '")) != NULL;) {
+    for (char *rest = text_of(line), *word; (word = strsep(&rest, " '")) != nullptr;) {
         CHECK(count < WORDS_MAX);
-        command.words[count] = *word != 0 ? word : NULL;
+        command.words[count] = *word != 0 ? word : nullptr;
         count += *word != 0;
     }
     CHECK(count >= 2);
@@ -130,12 +130,12 @@ static void command_exited(void *context, int status, const char *output)
 {
     struct command *command = context;
     struct action *action = &command->action;
-    const char *opened = action->verb == VERB_TRIGGER ? strstr(output, trigger_prefix) : NULL;
+    const char *opened = action->verb == VERB_TRIGGER ? strstr(output, trigger_prefix) : nullptr;
     CHECK(WIFEXITED(status));
     action->exit_code = WEXITSTATUS(status);
     action->output = text_of(output);
     /* If `--seen` opens nothing, the command shows an earlier firing instead. */
-    uint64_t shown = opened != NULL ? strtoull(opened + strlen(trigger_prefix), NULL, 10) : 0;
+    uint64_t shown = opened != nullptr ? strtoull(opened + strlen(trigger_prefix), nullptr, 10) : 0;
     action->trigger = shown > operator.newest_trigger ? shown : 0;
     operator.newest_trigger = action->trigger != 0 ? action->trigger : operator.newest_trigger;
     int64_t from_ms = action->from_ms != 0 ? action->from_ms : os_now_ms();
@@ -146,8 +146,8 @@ static void command_exited(void *context, int status, const char *output)
     }
     operator.is_typing = false;
     operator.queue = command->next;
-    if (operator.queue != NULL) {
-        after(draw(SECOND_MS, 10 * SECOND_MS), operator_go_on, NULL);
+    if (operator.queue != nullptr) {
+        after(draw(SECOND_MS, 10 * SECOND_MS), operator_go_on, nullptr);
     }
 }
 
@@ -156,12 +156,12 @@ static void operator_go_on(void *arg)
     (void)arg;
     struct command *command = operator.queue;
     if (!cluster_has_served_for(10 * SECOND_MS)) {
-        after(5 * SECOND_MS, operator_go_on, NULL);
+        after(5 * SECOND_MS, operator_go_on, nullptr);
         return;
     }
     const struct os_program program = {.arguments = command->words,
                                        .environment =
-                                           (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", NULL},
+                                           (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", nullptr},
                                        .captures_output = true,
                                        .exited = command_exited,
                                        .context = command};
@@ -173,10 +173,10 @@ static void operator_go_on(void *arg)
 static struct command *operator_enqueue(const char *line)
 {
     struct command **last = &operator.queue;
-    if (*last == NULL) {
-        after(0, operator_go_on, NULL);
+    if (*last == nullptr) {
+        after(0, operator_go_on, nullptr);
     }
-    while (*last != NULL) {
+    while (*last != nullptr) {
         last = &(*last)->next;
     }
     *last = command_parse(line);
@@ -213,11 +213,11 @@ static void advice_follow(void *arg);
 static void advice_await(void *arg)
 {
     bool goes_on = operator.has_changed && operator.steps_left> 0;
-    events_hold(operator.queue != NULL || goes_on);
-    if (operator.queue != NULL) {
+    events_hold(operator.queue != nullptr || goes_on);
+    if (operator.queue != nullptr) {
         after(5 * SECOND_MS, advice_await, arg);
     } else if (goes_on) {
-        after(READING_MS, advice_follow, NULL);
+        after(READING_MS, advice_follow, nullptr);
     }
 }
 
@@ -290,7 +290,7 @@ static bool unlisted_follow(const struct finding *finding)
  * command. Excuse: decides-skip, decides-without. */
 static bool alternative_follow(const struct finding *finding)
 {
-    if (strstr(finding->cause, "skipped by skip_if") != NULL &&
+    if (strstr(finding->cause, "skipped by skip_if") != nullptr &&
         strstr(finding->next, "baton history") == finding->next) {
         operator_type("baton trigger %s", strrchr(finding->next, ' ') + 1);
         return true;
@@ -317,7 +317,7 @@ static void advice_follow(void *arg)
     const struct status *status = probe_newest();
     operator.has_changed = false;
     operator.steps_left--;
-    for (const struct finding *finding = status->findings; finding->kind != NULL; finding++) {
+    for (const struct finding *finding = status->findings; finding->kind != nullptr; finding++) {
         const struct finding *first = status->findings;
         while (first < finding && (!is_problem(first) || strcmp(first->next, finding->next) != 0)) {
             first++;
@@ -326,14 +326,14 @@ static void advice_follow(void *arg)
             advice_enqueue(finding);
         }
     }
-    advice_await(NULL);
+    advice_await(nullptr);
 }
 
 /* Removes the retired hosts. This waits for an hour of the calm period, so that the advice about those hosts is tested
  * first. Excuse: decides-removal. */
 static void dead_hosts_remove(const struct status *status)
 {
-    for (const struct finding *finding = status->findings; finding->kind != NULL; finding++) {
+    for (const struct finding *finding = status->findings; finding->kind != nullptr; finding++) {
         int host = host_find(finding->name);
         if (host != NONE && fleet.hosts[host].is_retired && os_now_ms() > fleet.calm_ms + HOUR_MS) {
             operator_type("baton host rm %s", finding->name);
@@ -349,18 +349,18 @@ static void operator_visit(void *arg)
     bool is_calm = os_now_ms() >= fleet.calm_ms;
     int64_t delay_ms = is_calm ? draw(20 * MINUTE_MS, 25 * MINUTE_MS) : draw_span(20 * MINUTE_MS, 16 * HOUR_MS);
     int64_t left_ms = fleet.calm_ms + MINUTE_MS - os_now_ms();
-    after(!is_calm && left_ms < delay_ms ? left_ms : delay_ms, operator_visit, NULL);
-    if (probe_newest() != NULL && probe_newest()->exit_code == 1) {
+    after(!is_calm && left_ms < delay_ms ? left_ms : delay_ms, operator_visit, nullptr);
+    if (probe_newest() != nullptr && probe_newest()->exit_code == 1) {
         note("the operator sees a problem, and repairs every fault");
         events_repair();
         dead_hosts_remove(probe_newest());
         events_hold(true);
         operator.steps_left = VISIT_STEPS;
-        after(READING_MS, advice_follow, NULL);
+        after(READING_MS, advice_follow, nullptr);
     }
 }
 
 void operator_begin(void)
 {
-    after(draw(HOUR_MS, 4 * HOUR_MS) % (fleet.calm_ms - os_now_ms()), operator_visit, NULL);
+    after(draw(HOUR_MS, 4 * HOUR_MS) % (fleet.calm_ms - os_now_ms()), operator_visit, nullptr);
 }

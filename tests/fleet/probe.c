@@ -18,9 +18,9 @@ static struct {
 static void probe_spawn(const char *argument, void (*exited)(void *context, int status, const char *output),
                         void *context)
 {
-    const struct os_program program = {.arguments = (const char *[]){"baton", "status", argument, NULL},
+    const struct os_program program = {.arguments = (const char *[]){"baton", "status", argument, nullptr},
                                        .environment =
-                                           (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", NULL},
+                                           (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", nullptr},
                                        .captures_output = true,
                                        .exited = exited,
                                        .context = context};
@@ -31,13 +31,13 @@ static struct status *status_parse(int exit_code, const char *output)
 {
     struct finding findings[FINDINGS_MAX] = {{0}};
     struct status status = {.exit_code = exit_code};
-    for (char *rest = text_of(output), *line; (line = strsep(&rest, "\n")) != NULL;) {
+    for (char *rest = text_of(output), *line; (line = strsep(&rest, "\n")) != nullptr;) {
         char *cells[COLUMNS];
         for (int i = 0; i < COLUMNS; i++) {
             cells[i] = strsep(&line, "\t");
-            cells[i] = cells[i] != NULL && strcmp(cells[i], "-") == 0 ? cells[i] + 1 : cells[i];
+            cells[i] = cells[i] != nullptr && strcmp(cells[i], "-") == 0 ? cells[i] + 1 : cells[i];
         }
-        if (cells[COLUMNS - 1] != NULL && strcmp(cells[0], "note") != 0) {
+        if (cells[COLUMNS - 1] != nullptr && strcmp(cells[0], "note") != 0) {
             CHECK(status.finding_count < FINDINGS_MAX);
             findings[status.finding_count++] = (struct finding){.kind = cells[0],
                                                                 .name = cells[1],
@@ -62,7 +62,7 @@ static void probe_record(void)
     probe.recorded = probe.status;
     probe.is_repeated = false;
     record((struct journal_entry){.kind = ENTRY_STATUS, .status = probe.status});
-    after(draw(50 * SECOND_MS, 60 * SECOND_MS), probe_start, NULL);
+    after(draw(50 * SECOND_MS, 60 * SECOND_MS), probe_start, nullptr);
 }
 
 /* ---- reading on ---- */
@@ -71,13 +71,13 @@ static void probe_record(void)
 static const char *finding_find_healthy_job(const struct finding *finding)
 {
     static const char verb[] = "baton status ";
-    for (const struct finding *job = probe.status->findings; job->kind != NULL; job++) {
+    for (const struct finding *job = probe.status->findings; job->kind != nullptr; job++) {
         if (strstr(finding->next, verb) == finding->next && strcmp(job->name, finding->next + strlen(verb)) == 0 &&
             (strcmp(job->state, "ok") == 0 || strcmp(job->state, "new") == 0)) {
             return job->name;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void probe_read_on(struct finding *from);
@@ -88,11 +88,11 @@ static void job_read(void *context, int status, const char *output)
     static const char label[] = "\nnext command\t";
     struct finding *finding = context;
     char *step = strstr(text_of(output), label);
-    if (step != NULL) {
+    if (step != nullptr) {
         step += strlen(label);
         finding->next = strsep(&step, "\n");
     }
-    probe_read_on(step != NULL ? finding : finding + 1);
+    probe_read_on(step != nullptr ? finding : finding + 1);
 }
 
 /* If "Next:" shows a job that has a step but no problem, an operator reads on and takes that step. Puts that step into
@@ -100,10 +100,10 @@ static void job_read(void *context, int status, const char *output)
  * Excuse: other-job-first. */
 static void probe_read_on(struct finding *from)
 {
-    while (from->kind != NULL && finding_find_healthy_job(from) == NULL) {
+    while (from->kind != nullptr && finding_find_healthy_job(from) == nullptr) {
         from++;
     }
-    if (from->kind == NULL || probe.reads_left-- == 0) {
+    if (from->kind == nullptr || probe.reads_left-- == 0) {
         probe_record();
         return;
     }
@@ -124,7 +124,7 @@ static bool finding_add_code(struct finding *finding, const json_t *jobs)
             const char *text = json_string_value(json_object_get(cause, "text"));
             finding->code = text_of(json_string_value(json_object_get(cause, "code")));
             return strcmp(json_string_value(json_object_get(job, "state")), finding->state) == 0 &&
-                   (text == NULL || strstr(finding->cause, text) != NULL);
+                   (text == nullptr || strstr(finding->cause, text) != nullptr);
         }
     }
     return false;
@@ -135,9 +135,9 @@ static bool finding_add_code(struct finding *finding, const json_t *jobs)
 static void codes_read(void *context, int status, const char *output)
 {
     (void)context, (void)status;
-    json_t *document = json_loads(output, 0, NULL);
-    bool agrees = document != NULL;
-    for (struct finding *finding = probe.status->findings; finding->kind != NULL; finding++) {
+    json_t *document = json_loads(output, 0, nullptr);
+    bool agrees = document != nullptr;
+    for (struct finding *finding = probe.status->findings; finding->kind != nullptr; finding++) {
         if (strcmp(finding->kind, "job") == 0) {
             agrees &= finding_add_code(finding, json_object_get(document, "jobs"));
         }
@@ -149,7 +149,7 @@ static void codes_read(void *context, int status, const char *output)
         probe_read_on(probe.status->findings);
     } else {
         probe.is_repeated = true;
-        probe_start(NULL);
+        probe_start(nullptr);
     }
 }
 
@@ -157,7 +157,7 @@ static void probe_read(void *context, int status, const char *output)
 {
     (void)context;
     CHECK(WIFEXITED(status));
-    if (probe.output != NULL && strcmp(probe.output, output) == 0 && probe.status->exit_code == WEXITSTATUS(status)) {
+    if (probe.output != nullptr && strcmp(probe.output, output) == 0 && probe.status->exit_code == WEXITSTATUS(status)) {
         probe_record();
         return;
     }
@@ -165,7 +165,7 @@ static void probe_read(void *context, int status, const char *output)
     probe.output = text_of(output);
     probe.status = status_parse(WEXITSTATUS(status), output);
     if (probe.status->finding_count > 0) {
-        probe_spawn("--json", codes_read, NULL);
+        probe_spawn("--json", codes_read, nullptr);
     } else {
         probe_record();
     }
@@ -174,12 +174,12 @@ static void probe_read(void *context, int status, const char *output)
 static void probe_start(void *arg)
 {
     (void)arg;
-    probe_spawn("--all", probe_read, NULL);
+    probe_spawn("--all", probe_read, nullptr);
 }
 
 void probes_begin(void)
 {
-    after(MINUTE_MS, probe_start, NULL);
+    after(MINUTE_MS, probe_start, nullptr);
 }
 
 const struct status *probe_newest(void)

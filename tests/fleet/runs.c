@@ -15,18 +15,18 @@ static struct run *run_find(uint64_t token)
             return &fleet.journal.runs[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Returns NULL for the operator's machine. */
 static struct host *host_of(const struct machine *machine)
 {
-    return machine != &fleet.office ? (struct host *)machine : NULL;
+    return machine != &fleet.office ? (struct host *)machine : nullptr;
 }
 
 static bool has_condition(const struct host *host, int job, enum condition condition)
 {
-    return host != NULL && host->conditions[job][condition];
+    return host != nullptr && host->conditions[job][condition];
 }
 
 /* ---- locks ---- */
@@ -40,10 +40,10 @@ static struct firing_id firing_parse(struct slice occurrence)
         (void)snprintf(text, sizeof text, "%.*s", SLICE_PRINT(occurrence));
     }
     if (strncmp(text, trigger, strlen(trigger)) == 0) {
-        return (struct firing_id){.trigger = strtoull(text + strlen(trigger), NULL, 10)};
+        return (struct firing_id){.trigger = strtoull(text + strlen(trigger), nullptr, 10)};
     }
     return (struct firing_id){
-        .planned_ms = strptime(text, "%Y-%m-%dT%H:%M:%SZ", &parts) != NULL ? timegm(&parts) * SECOND_MS : 0};
+        .planned_ms = strptime(text, "%Y-%m-%dT%H:%M:%SZ", &parts) != nullptr ? timegm(&parts) * SECOND_MS : 0};
 }
 
 /* The schedule is JOB or JOB@HOST. */
@@ -54,7 +54,7 @@ static void grant_observe(const struct grant_view *grant)
     (void)snprintf(schedule, sizeof schedule, "%.*s", SLICE_PRINT(grant->schedule_id));
     (void)snprintf(holder, sizeof holder, "%.*s", SLICE_PRINT(grant->holder));
     int job = job_find(schedule, strcspn(schedule, "@"));
-    if (job != NONE && run_find(grant->token) == NULL) {
+    if (job != NONE && run_find(grant->token) == nullptr) {
         struct run *run = journal_add_run(&fleet.journal, grant->token, os_now_ms());
         run->job = job;
         run->machine = host_find(holder);
@@ -100,8 +100,8 @@ static void phase_observe(const struct grant_view *grant)
 void runs_observe(const struct event *event)
 {
     bool is_end = event->kind == EVENT_RELEASED || event->kind == EVENT_EXPIRED || event->kind == EVENT_REVOKED;
-    struct run *run = is_end ? run_find(event->run.token) : NULL;
-    if (run != NULL) {
+    struct run *run = is_end ? run_find(event->run.token) : nullptr;
+    if (run != nullptr) {
         end_observe(event, run);
     } else if (event->kind == EVENT_GRANTED) {
         grant_observe(&event->grant);
@@ -118,7 +118,7 @@ static const char *variable_find(char *const *environment, const char *prefix)
 {
     while (strncmp(*environment, prefix, strlen(prefix)) != 0) {
         environment++;
-        CHECK(*environment != NULL);
+        CHECK(*environment != nullptr);
     }
     return *environment + strlen(prefix);
 }
@@ -151,7 +151,7 @@ static struct run *check_find_run(const struct host *host, int job, char *const 
             return run;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Simulates the check `name`, and returns its exit code. */
@@ -164,7 +164,7 @@ static int check_play(struct host *host, int job, const char *name, char *const 
         return has_condition(host, job, CONDITION_SKIPS) ? 0 : 1;
     }
     struct run *run = check_find_run(host, job, environment);
-    CHECK(run != NULL);
+    CHECK(run != nullptr);
     if (strcmp(name, "reboot_if") == 0) {
         run->needs_reboot = chance(60);
         return run->needs_reboot ? 0 : 1;
@@ -201,18 +201,18 @@ static bool command_begin(struct machine *machine, char *const *words, char *con
         check_begin(host, name, environment, command);
         return true;
     }
-    struct run *run = run_find(strtoull(variable_find(environment, "BATON_TOKEN="), NULL, 10));
-    CHECK(run != NULL && run->started_ms == NEVER);
-    run->machine = host != NULL ? host_index(host) : NONE;
+    struct run *run = run_find(strtoull(variable_find(environment, "BATON_TOKEN="), nullptr, 10));
+    CHECK(run != nullptr && run->started_ms == NEVER);
+    run->machine = host != nullptr ? host_index(host) : NONE;
     if (!has_program(machine, name)) {
         run->command_end = COMMAND_NOT_FOUND;
         return false;
     }
-    int64_t duration_ms = host != NULL ? fleet.jobs[job].usual_ms * draw(70, 110) / 100 : SECOND_MS;
+    int64_t duration_ms = host != nullptr ? fleet.jobs[job].usual_ms * draw(70, 110) / 100 : SECOND_MS;
     run->started_ms = os_now_ms();
     *command = (struct os_command){.duration_ms = (uint64_t)duration_ms, .id = run->token};
     command->stop_ms = (uint64_t)draw_span(10, MINUTE_MS);
-    if (host != NULL) {
+    if (host != nullptr) {
         host->ready_ms[job] = os_now_ms() + duration_ms + draw_span(SECOND_MS, MINUTE_MS);
         events_notice_run(run->machine, job, duration_ms);
     }
@@ -225,7 +225,7 @@ static bool command_begin(struct machine *machine, char *const *words, char *con
 static bool command_may_exit(struct os_command *command)
 {
     const struct run *run = run_find(command->id);
-    if (run == NULL || run->machine == NONE) {
+    if (run == nullptr || run->machine == NONE) {
         return true;
     }
     const struct host *host = &fleet.hosts[run->machine];
@@ -240,7 +240,7 @@ static void command_end(const struct os_command *command, enum os_command_end en
         run_find(command->id - VERIFY_ID)->verified_ms = os_now_ms();
     }
     struct run *run = run_find(command->id);
-    if (run != NULL) {
+    if (run != nullptr) {
         run->ended_ms = os_now_ms();
         run->command_end = end == OS_COMMAND_KILLED    ? COMMAND_KILLED
                            : end == OS_COMMAND_STOPPED ? COMMAND_STOPPED

@@ -68,7 +68,7 @@ static void check_comes_back(struct lock_table *table, const struct backup_head 
     }
     backup_encoder_close(encoder);
     lock_table_release_snapshot(table, snapshot);
-    CHECK(load(buffer_slice(&file), twin, &info, NULL) == ERROR_NONE);
+    CHECK(load(buffer_slice(&file), twin, &info, nullptr) == ERROR_NONE);
     CHECK(memcmp(&info.head, head, sizeof *head) == 0);
     struct digest128 first = lock_table_digest(table);
     struct digest128 second = lock_table_digest(twin);
@@ -84,7 +84,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
     struct backup_info info;
     struct error_text text = {{0}};
     uint8_t *file = malloc(len + 1);
-    CHECK(file != NULL);
+    CHECK(file != nullptr);
     memcpy(file, bytes, len);
     seal_all(file, len);
     if (load((struct slice){file, len}, table, &info, &text) == ERROR_NONE) {
@@ -93,7 +93,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
     } else {
         static const char before[] = "offset ";
         CHECK(strncmp(text.text, before, sizeof before - 1) == 0);
-        CHECK(strtoull(text.text + sizeof before - 1, NULL, 10) <= len);
+        CHECK(strtoull(text.text + sizeof before - 1, nullptr, 10) <= len);
     }
     free(file);
     lock_table_close(table);

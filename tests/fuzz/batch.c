@@ -29,7 +29,7 @@ static void check_answered(const struct command *command, const struct outcome *
     buffer_init(&body);
     frame_encode(&answer, &body);
     arena_init(&arena, frame_memory_factor(FRAME_OUTCOMES) * body.len);
-    CHECK(frame_decode(FRAME_OUTCOMES, buffer_slice(&body), &arena, &decoded, NULL) == ERROR_NONE);
+    CHECK(frame_decode(FRAME_OUTCOMES, buffer_slice(&body), &arena, &decoded, nullptr) == ERROR_NONE);
     CHECK(outcome_answers(&decoded.outcomes.results[0].outcome, command));
     buffer_close(&body);
     arena_close(&arena);
@@ -58,7 +58,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
         return 0;
     }
     arena_init(&arena, frame_memory_factor(FRAME_OPERATIONS) * len + 1);
-    if (frame_decode(FRAME_OPERATIONS, (struct slice){bytes, len}, &arena, &frame, NULL) == ERROR_NONE) {
+    if (frame_decode(FRAME_OPERATIONS, (struct slice){bytes, len}, &arena, &frame, nullptr) == ERROR_NONE) {
         check_applied(&frame.operations);
     }
     arena_close(&arena);

@@ -14,16 +14,16 @@ enum { NOW_S = 1767225600 /* 2026-01-01T00:00:00Z */ };
 
 static void check_jobs(const struct config *config)
 {
-    CHECK(config->holder != NULL && config->job_count <= CONFIG_JOBS_MAX);
+    CHECK(config->holder != nullptr && config->job_count <= CONFIG_JOBS_MAX);
     for (int i = 0; i < config->job_count; i++) {
         const struct config_job *job = &config->jobs[i];
         int64_t next_s;
-        CHECK(job->schedule != NULL && job->spec.command != NULL && job->spec.command[0] != NULL);
+        CHECK(job->schedule != nullptr && job->spec.command != nullptr && job->spec.command[0] != nullptr);
         char **environment = config_job_environment(job);
-        CHECK(environment != NULL);
-        for (char **entry = environment; *entry != NULL; entry++) {
+        CHECK(environment != nullptr);
+        for (char **entry = environment; *entry != nullptr; entry++) {
             size_t name_len = strcspn(*entry, "=");
-            CHECK((*entry)[name_len] == '=' && (entry[1] == NULL || strncmp(*entry, entry[1], name_len + 1) < 0));
+            CHECK((*entry)[name_len] == '=' && (entry[1] == nullptr || strncmp(*entry, entry[1], name_len + 1) < 0));
         }
         free((void *)environment);
         CHECK(timetable_next(&job->timetable, NOW_S, &next_s) && next_s > NOW_S);
@@ -36,7 +36,7 @@ static void check_complaint(const char *why, const char *path, size_t len)
 {
     size_t path_len = strlen(path);
     CHECK(strncmp(why, path, path_len) == 0 && why[path_len] == ':' && strlen(why) > path_len + 2);
-    CHECK(strtoul(why + path_len + 1, NULL, 10) <= len + 1);
+    CHECK(strtoul(why + path_len + 1, nullptr, 10) <= len + 1);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
@@ -47,19 +47,19 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
     if (file < 0) {
         static const char *const variables[] = {"BATON_HOLDER", "BATON_ENDPOINT", "BATON_TOKEN_FILE", "BATON_CA_FILE",
                                                 "BATON_LOG_LEVEL"};
-        for (size_t i = 0; i < sizeof variables / sizeof variables[0]; i++) {
+        for (size_t i = 0; i < _Countof(variables); i++) {
             CHECK(unsetenv(variables[i]) == 0);
         }
         file = memfd_create("agent.yaml", MFD_CLOEXEC);
         CHECK(file >= 0 && snprintf(path, sizeof path, "/proc/self/fd/%d", file) > 0);
     }
-    if (len > 0 && memmem(bytes, len, "include", strlen("include")) != NULL) {
+    if (len > 0 && memmem(bytes, len, "include", strlen("include")) != nullptr) {
         return 0; /* an include would read real files */
     }
     CHECK(ftruncate(file, 0) == 0 && pwrite(file, bytes, len, 0) == (ssize_t)len);
     for (enum config_format format = CONFIG_YAML; format <= CONFIG_SYSTEM_CRONTAB; format++) {
         struct config *config = config_load(path, format, NOW_S, why);
-        if (config != NULL) {
+        if (config != nullptr) {
             check_jobs(config);
         } else {
             check_complaint(why, path, len);

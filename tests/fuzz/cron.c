@@ -43,7 +43,7 @@ static void check_firings(const struct cron *cron, const struct zone *zone)
 static bool is_shown(const struct cron *cron, time_t at_s)
 {
     struct tm tm;
-    CHECK(gmtime_r(&at_s, &tm) != NULL);
+    CHECK(gmtime_r(&at_s, &tm) != nullptr);
     bool by_day = cron->days >> tm.tm_mday & 1;
     bool by_weekday = cron->weekdays >> tm.tm_wday & 1;
     return cron->minutes >> tm.tm_min & 1 && cron->hours >> tm.tm_hour & 1 && cron->months >> (tm.tm_mon + 1) & 1 &&
@@ -113,7 +113,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
     struct cron cron;
     char why[256] = "";
     char *text = malloc(len + 1);
-    CHECK(text != NULL);
+    CHECK(text != nullptr);
     memcpy(text, bytes, len);
     text[len] = 0;
     make_zones();

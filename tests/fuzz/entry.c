@@ -41,7 +41,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
     enum error error = entry_decode((struct slice){bytes, len}, &arena, &entry, &text);
     CHECK((error == ERROR_NONE) == (text.text[0] == 0));
     if (error == ERROR_NONE) {
-        CHECK(entry_check((struct slice){bytes, len}, NULL) == ERROR_NONE);
+        CHECK(entry_check((struct slice){bytes, len}, nullptr) == ERROR_NONE);
         check_comes_back(&entry);
         check_applies(&entry);
     }

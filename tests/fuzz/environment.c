@@ -26,7 +26,7 @@ static void check_faults(const struct words *faults)
 {
     for (size_t i = 0; i < faults->count; i++) {
         const char *cause = faults->list[i] + strspn(faults->list[i], NAME_CHARACTERS);
-        CHECK(strncmp(cause, "=line ", strlen("=line ")) == 0 && strchr(cause, '@') == NULL);
+        CHECK(strncmp(cause, "=line ", strlen("=line ")) == 0 && strchr(cause, '@') == nullptr);
     }
 }
 
@@ -47,10 +47,10 @@ static void write_exported(FILE *out, const char *variable)
 
 static void check_round_trip(const struct words *variables)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t len = 0;
     FILE *out = open_memstream(&text, &len);
-    CHECK(out != NULL);
+    CHECK(out != nullptr);
     for (size_t i = variables->count; i-- > 0;) { /* the parser reverses the order */
         write_exported(out, variables->list[i]);
     }
@@ -69,7 +69,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
 {
     struct environment_file file = {0};
     char *text = strndup((const char *)bytes, len); /* a file with a zero byte never reaches the parser */
-    CHECK(text != NULL);
+    CHECK(text != nullptr);
     bool is_parsed = environment_file_parse(&file, text);
     free(text);
     if (is_parsed) {

@@ -18,7 +18,7 @@ static void check_comes_back(const struct frame *frame)
     buffer_init(&first);
     buffer_init(&second);
     frame_encode(frame, &first);
-    CHECK(decode(frame->kind, buffer_slice(&first), &arena, &again, NULL) == ERROR_NONE);
+    CHECK(decode(frame->kind, buffer_slice(&first), &arena, &again, nullptr) == ERROR_NONE);
     frame_encode(&again, &second);
     CHECK(slice_equal(buffer_slice(&first), buffer_slice(&second)));
     buffer_close(&first);

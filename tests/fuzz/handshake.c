@@ -33,7 +33,7 @@ static void say(struct raw *raw, uint8_t kind, struct slice body)
 
 static void say_all(struct raw *raw, struct slice input)
 {
-    while (input.len >= 3 && raw->connection != NULL) {
+    while (input.len >= 3 && raw->connection != nullptr) {
         size_t wanted = bytes_get_u16(input.base + 1);
         size_t len = wanted < input.len - 3 ? wanted : input.len - 3;
         say(raw, input.base[0], (struct slice){input.base + 3, len});
@@ -43,7 +43,7 @@ static void say_all(struct raw *raw, struct slice input)
 
 static bool was_told(const struct member *member, const char *event)
 {
-    return member->events.len > 0 && memmem(member->events.base, member->events.len, event, strlen(event)) != NULL;
+    return member->events.len > 0 && memmem(member->events.base, member->events.len, event, strlen(event)) != nullptr;
 }
 
 static void begin(struct member *member, unsigned how)
@@ -65,9 +65,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
     struct world world;
     struct raw raw = {.world = &world};
     struct member member;
-    struct listener *listener = NULL;
+    struct listener *listener = nullptr;
     const struct member_options options = {
-        .world = &world, .number = 1, .key = (how & KEYED) != 0 ? TEST_KEY : NULL, .introduces = true};
+        .world = &world, .number = 1, .key = (how & KEYED) != 0 ? TEST_KEY : nullptr, .introduces = true};
     world_open(&world);
     if ((how & IS_DIALLED) != 0) {
         listener = raw_listen(&raw, &world, 7002);
@@ -91,7 +91,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
         CHECK(is_up || raw.closed || was_answered || (how & IS_FOUNDING) != 0);
     }
     raw_close(&raw);
-    if (listener != NULL) {
+    if (listener != nullptr) {
         world.network.listener_close(listener);
     }
     members_close(&member, 1);

@@ -12,7 +12,7 @@ static inline struct entry entry_logged(const struct entry *entry, struct buffer
     struct buffer again;
     buffer_init(&again);
     entry_encode(entry, bytes);
-    CHECK(entry_decode(buffer_slice(bytes), arena, &logged, NULL) == ERROR_NONE);
+    CHECK(entry_decode(buffer_slice(bytes), arena, &logged, nullptr) == ERROR_NONE);
     entry_encode(&logged, &again);
     CHECK(slice_equal(buffer_slice(bytes), buffer_slice(&again)));
     buffer_close(&again);

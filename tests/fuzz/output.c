@@ -16,13 +16,13 @@
 
 enum { HEADER_BYTES = 2, FREE_BYTES = 16, LINE_BYTES = 80 };
 
-static char *const variables[] = {(char[]){"PASSWORD=" SECRET}, NULL};
+static char *const variables[] = {(char[]){"PASSWORD=" SECRET}, nullptr};
 
 static struct screen *make_screen(bool is_nearly_full)
 {
     static char lines[SCREEN_BYTES - FREE_BYTES];
     struct screen *screen = calloc(1, sizeof *screen);
-    CHECK(screen != NULL);
+    CHECK(screen != nullptr);
     for (size_t i = 0; lines[sizeof lines - 1] == 0; i++) {
         lines[i] = i % LINE_BYTES == 0 ? '\n' : '.';
     }
@@ -37,7 +37,7 @@ static void check_same(const struct screen *whole, const struct screen *split)
     CHECK(whole->is_cut == split->is_cut && whole->state == split->state);
     size_t len = screen_copy_text(whole, texts[0]);
     CHECK(screen_copy_text(split, texts[1]) == len && memcmp(texts[0], texts[1], len) == 0);
-    CHECK(memchr(texts[0], '\r', len) == NULL && memchr(texts[0], '\b', len) == NULL);
+    CHECK(memchr(texts[0], '\r', len) == nullptr && memchr(texts[0], '\b', len) == nullptr);
     for (size_t i = 0; i < len; i++) {
         CHECK(screen_was_erased_after(whole, i) == screen_was_erased_after(split, i));
     }
@@ -56,9 +56,9 @@ static void check_printable(const char *text)
 static void check_excerpt(const struct screen *screen, size_t size)
 {
     char *text = malloc(size);
-    CHECK(text != NULL);
+    CHECK(text != nullptr);
     excerpt_render_screen(screen, variables, text, size);
-    CHECK(strnlen(text, size) < size && strstr(text, SECRET) == NULL);
+    CHECK(strnlen(text, size) < size && strstr(text, SECRET) == nullptr);
     check_printable(text);
     free(text);
 }

@@ -18,8 +18,8 @@ enum { PAIRS = 8 };
 static struct slice take(struct slice *rest, char end)
 {
     const uint8_t *at = memchr(rest->base, end, rest->len);
-    struct slice taken = {rest->base, at == NULL ? rest->len : (size_t)(at - rest->base)};
-    size_t gone = taken.len + (at != NULL);
+    struct slice taken = {rest->base, at == nullptr ? rest->len : (size_t)(at - rest->base)};
+    size_t gone = taken.len + (at != nullptr);
     *rest = (struct slice){rest->base + gone, rest->len - gone};
     return taken;
 }
@@ -27,8 +27,8 @@ static struct slice take(struct slice *rest, char end)
 /* Checks the response's status and JSON body. `flags` are passed to json_loadb. */
 static void check_answer(const struct api_answer *answer, size_t flags)
 {
-    json_t *body = json_loadb((const char *)answer->body.base, answer->body.len, JSON_REJECT_DUPLICATES | flags, NULL);
-    CHECK(answer->status >= 200 && answer->status < 600 && (body != NULL || answer->status == 204));
+    json_t *body = json_loadb((const char *)answer->body.base, answer->body.len, JSON_REJECT_DUPLICATES | flags, nullptr);
+    CHECK(answer->status >= 200 && answer->status < 600 && (body != nullptr || answer->status == 204));
     json_decref(body);
 }
 
@@ -79,7 +79,7 @@ static void complete(struct api_request *request, struct arena *arena)
 {
     struct command *command = &request->command;
     if (api_route_access(request->route) == API_ACCESS_ADMIN) {
-        api_complete_origin(request, slice_of(NULL));
+        api_complete_origin(request, slice_of(nullptr));
         command->origin = request->origin;
     }
     if (command->kind == COMMAND_ACQUIRE) {
@@ -91,9 +91,9 @@ static void complete(struct api_request *request, struct arena *arena)
     } else if (command->kind == COMMAND_HEARTBEAT && command->heartbeat.revision == 0) {
         const struct slice prefix = slice_of("a");
         const struct permit permit = {.role = PERMIT_LOCK, .prefixes = &prefix, .n_prefixes = 1};
-        CHECK(agent_report_field_out_of_range(&command->heartbeat.report) == NULL);
+        CHECK(agent_report_field_out_of_range(&command->heartbeat.report) == nullptr);
         CHECK(api_heartbeat_narrow(request, &permit, arena));
-        CHECK(agent_report_field_out_of_range(&command->heartbeat.report) == NULL);
+        CHECK(agent_report_field_out_of_range(&command->heartbeat.report) == nullptr);
     }
 }
 

@@ -95,7 +95,7 @@ static uint64_t found_log(void)
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
 {
-    if (image == NULL) {
+    if (image == nullptr) {
         make_image();
     }
     world_restore(&world, image);

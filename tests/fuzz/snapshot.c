@@ -25,9 +25,9 @@ static void copy(struct lock_table *from, struct lock_table *to)
     buffer_init(&chunk);
     while (snapshot_encoder_next(encoder, &chunk)) {
         CHECK(chunk.len <= LIMIT_SNAPSHOT_CHUNK_BYTES);
-        CHECK(snapshot_decoder_chunk(decoder, buffer_slice(&chunk), NULL) == ERROR_NONE);
+        CHECK(snapshot_decoder_chunk(decoder, buffer_slice(&chunk), nullptr) == ERROR_NONE);
     }
-    CHECK(snapshot_decoder_finish(decoder, NULL) == ERROR_NONE);
+    CHECK(snapshot_decoder_finish(decoder, nullptr) == ERROR_NONE);
     buffer_close(&chunk);
     snapshot_decoder_close(decoder);
     snapshot_encoder_close(encoder);

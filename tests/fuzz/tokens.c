@@ -17,7 +17,7 @@ static void check_comes_back(struct tokens *tokens)
         before[i] = tokens->list[i];
         buffer_printf(&text, "%s\n", tokens->list[i]->text);
     }
-    CHECK(tokens_parse(buffer_slice(&text), &again, NULL) == ERROR_NONE);
+    CHECK(tokens_parse(buffer_slice(&text), &again, nullptr) == ERROR_NONE);
     tokens_replace(&tokens, again);
     CHECK(tokens->n == n);
     for (size_t i = 0; i < n; i++) {
@@ -33,7 +33,7 @@ static void check_reload(struct slice text)
     struct tokens *tokens;
     struct error_text fault;
     CHECK(tokens_parse(slice_of("a read * ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb\n"), &tokens,
-                       NULL) == ERROR_NONE);
+                       nullptr) == ERROR_NONE);
     CHECK(tokens_reload(&tokens, "tokens", text, &fault) == ERROR_NONE || fault.text[0] != 0);
     CHECK(tokens->n > 0);
     tokens_close(tokens);
@@ -45,8 +45,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
     struct tokens *tokens;
     struct error_text text = {{0}};
     enum error error = tokens_parse((struct slice){bytes, len}, &tokens, &text);
-    CHECK((error == ERROR_NONE) == (text.text[0] == 0) && (error == ERROR_NONE) == (tokens != NULL));
-    if (tokens != NULL) {
+    CHECK((error == ERROR_NONE) == (text.text[0] == 0) && (error == ERROR_NONE) == (tokens != nullptr));
+    if (tokens != nullptr) {
         check_comes_back(tokens);
     }
     return 0;

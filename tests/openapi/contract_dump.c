@@ -91,7 +91,7 @@ static void print_outcomes(void)
 #undef X
     };
     printf("\"outcomes\": [");
-    for (size_t i = 0; i < sizeof outcomes / sizeof outcomes[0]; i++) {
+    for (size_t i = 0; i < _Countof(outcomes); i++) {
         printf("%s\"%s\"", i == 0 ? "" : ", ", outcomes[i]);
     }
     printf("]\n");
@@ -101,7 +101,7 @@ static void print_outcomes(void)
 static struct slice take_line(struct slice *text, const char *before)
 {
     const uint8_t *end = memchr(text->base, '\n', text->len);
-    CHECK(end != NULL);
+    CHECK(end != nullptr);
     size_t len = (size_t)(end - text->base);
     size_t skipped = strlen(before);
     CHECK(len >= skipped && memcmp(text->base, before, skipped) == 0);
@@ -141,7 +141,7 @@ static void print_events(void)
     api_render_event_refused(&request, &outcome, 0, &text);
     print_event(buffer_slice(&text), false, ",");
     buffer_clear(&text);
-    api_render_event_leader(NULL, 1, 0, &text);
+    api_render_event_leader(nullptr, 1, 0, &text);
     print_event(buffer_slice(&text), false, ",");
     buffer_clear(&text);
     const struct api_admin_call call = {.token_name = slice_of("a"), .method = slice_of("PUT"), .path = slice_of("/")};

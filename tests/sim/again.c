@@ -96,8 +96,8 @@ static bool fails(void *arg, const uint32_t *numbers, size_t n)
     }
     choose(&again->choice, numbers, n);
     int status = run(again);
-    bool same = attempt->ended ? attempt->result.failed && again->kind != NULL && attempt->result.kind == again->kind
-                               : again->kind == NULL && status == again->status;
+    bool same = attempt->ended ? attempt->result.failed && again->kind != nullptr && attempt->result.kind == again->kind
+                               : again->kind == nullptr && status == again->status;
     if (same) {
         keep(again, status);
     }
@@ -123,7 +123,7 @@ void again_print_command(const struct scenario_options *scenario)
             (void)printf(" --without-guard %u", guard);
         }
     }
-    if (scenario->choice != NULL) {
+    if (scenario->choice != nullptr) {
         print_choice(scenario->choice);
     }
     (void)printf("%s --verbose\n", scenario->is_rolling ? " --rolling" : "");
@@ -153,7 +153,7 @@ static void shorten(struct again *again)
         (void)printf("seed %" PRIu64 " doesn't fail again, so its faults can't be told apart\n", again->scenario.seed);
         return;
     }
-    again->kind = attempt->ended ? attempt->result.kind : NULL;
+    again->kind = attempt->ended ? attempt->result.kind : nullptr;
     again->status = status;
     keep(again, status);
     size_t of = again->faults.n;
@@ -173,12 +173,12 @@ static void shorten(struct again *again)
 void again_with_fewer_faults(const struct scenario_options *scenario)
 {
     struct again *again = calloc(1, sizeof *again);
-    CHECK(again != NULL);
-    again->attempt = mmap(NULL, sizeof *again->attempt, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    CHECK(again != nullptr);
+    again->attempt = mmap(nullptr, sizeof *again->attempt, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     CHECK(again->attempt != MAP_FAILED);
     again->scenario = *scenario;
     again->scenario.verbose = false;
-    again->scenario.choice = NULL;
+    again->scenario.choice = nullptr;
     again->scenario.faults = &again->attempt->faults;
     again->until = now_s() + SECONDS_MAX;
     shorten(again);

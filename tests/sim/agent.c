@@ -33,14 +33,14 @@ static int64_t clock_ms(const struct agent *agent)
 static struct process *process_of(const struct agent *agent)
 {
     struct cluster *cluster = agent->client.cluster;
-    return cluster->n_processes > 0 && agent->skew_ms < YEAR_MS ? &cluster->processes[agent->client.index] : NULL;
+    return cluster->n_processes > 0 && agent->skew_ms < YEAR_MS ? &cluster->processes[agent->client.index] : nullptr;
 }
 
 static void wake_in(struct agent *agent, uint64_t ms)
 {
     struct client *client = &agent->client;
     sim_cancel(&client->cluster->world, client->wake);
-    client->wake = sim_schedule(&client->cluster->world, NULL, ms * SIM_MS, SIM_SCENARIO, agent_wake, agent);
+    client->wake = sim_schedule(&client->cluster->world, nullptr, ms * SIM_MS, SIM_SCENARIO, agent_wake, agent);
 }
 
 /* Enters `state`, takes ownership of `sending`, and sends it after `in_ms`. */
@@ -63,7 +63,7 @@ static void await_next_firing(struct agent *agent)
         in_ms = 0;
     }
     in_ms = in_ms > LONGEST_SLEEP_MS ? LONGEST_SLEEP_MS : in_ms;
-    plan(agent, AGENT_IDLE, NULL, (uint64_t)in_ms + rng_below(rng_of(agent), 200));
+    plan(agent, AGENT_IDLE, nullptr, (uint64_t)in_ms + rng_below(rng_of(agent), 200));
 }
 
 /* ---- requests ---- */
@@ -116,7 +116,7 @@ static struct sending *make_withdrawal(const struct agent *agent)
     struct sending *sending = about_job(agent, CONTRACT_DELETE_TIMETABLE);
     const struct process *process = process_of(agent);
     WRITE(sending->command.body.holder, "host-%u", agent->client.index);
-    WRITE(sending->command.presence.agent, "%s", process != NULL && process->epoch != 0 ? process->presence.agent : "");
+    WRITE(sending->command.presence.agent, "%s", process != nullptr && process->epoch != 0 ? process->presence.agent : "");
     return sending;
 }
 
@@ -179,9 +179,9 @@ static struct job_timetable draw_timetable(struct rng *rng, struct job_timetable
     static const uint64_t windows_ms[] = {0, 0, 700, 3000, 9000};
     uint64_t die = rng_below(rng, 10);
     if (die < 6 || timetable.period_s == 60) {
-        timetable.period_s = periods_s[rng_below(rng, sizeof periods_s / sizeof periods_s[0])];
+        timetable.period_s = periods_s[rng_below(rng, _Countof(periods_s))];
     } else if (die < 8) {
-        timetable.window_ms = windows_ms[rng_below(rng, sizeof windows_ms / sizeof windows_ms[0])];
+        timetable.window_ms = windows_ms[rng_below(rng, _Countof(windows_ms))];
     } else {
         timetable.max_attempts = (uint32_t)rng_between(rng, 1, 3);
         timetable.retry_delay_ms = 200 * rng_below(rng, 2);
@@ -213,10 +213,10 @@ static void take_job_off_hosts(struct cluster *cluster, const struct job *job)
 static uint64_t report_job(struct agent *agent, bool has_job)
 {
     struct process *process = process_of(agent);
-    if (process != NULL) {
+    if (process != nullptr) {
         process_report(process, has_job);
     }
-    return process != NULL ? rng_below(rng_of(agent), 150) : 0;
+    return process != nullptr ? rng_below(rng_of(agent), 150) : 0;
 }
 
 /* Makes the job's agents send a heartbeat now. Otherwise an acquire would nearly always replace an orphaned
@@ -268,10 +268,10 @@ static void begin_firing(struct agent *agent)
 {
     struct rng *rng = rng_of(agent);
     struct process *process = process_of(agent);
-    bool is_down = process != NULL ? !process->is_running : rng_chance(rng, 100);
+    bool is_down = process != nullptr ? !process->is_running : rng_chance(rng, 100);
     if (agent->client.cluster->quiet || is_down) {
         await_next_firing(agent);
-    } else if (process != NULL && process->redeclares && agent->has_declared) {
+    } else if (process != nullptr && process->redeclares && agent->has_declared) {
         process->redeclares = false;
         plan(agent, AGENT_DECLARING, make_declaration(agent), 0);
         agent->client.current->command.declaration.keeps_existing = true;
@@ -314,7 +314,7 @@ static void run_job(struct agent *agent)
     static const enum contract_result results[] = {CONTRACT_SUCCEEDED, CONTRACT_SUCCEEDED, CONTRACT_SUCCEEDED,
                                                    CONTRACT_SUCCEEDED, CONTRACT_ENDED,     CONTRACT_FAILED,
                                                    CONTRACT_FAILED,    CONTRACT_ABANDONED, CONTRACT_NOTHING};
-    enum contract_result result = results[rng_below(rng_of(agent), sizeof results / sizeof results[0])];
+    enum contract_result result = results[rng_below(rng_of(agent), _Countof(results))];
     if (result != CONTRACT_ABANDONED) { /* abandoned: the job never started */
         audit_job_ran(agent->client.cluster->audit, agent->client.token, result);
     }
@@ -364,9 +364,9 @@ static void agent_answered(struct client *client, enum operation_status status, 
         stand_by(agent);
     } else if (agent->state == AGENT_WITHDRAWING) {
         hasten_heartbeats(client->cluster, agent->job);
-        plan(agent, AGENT_IDLE, NULL, rng_between(rng_of(agent), 2000, 8000));
+        plan(agent, AGENT_IDLE, nullptr, rng_between(rng_of(agent), 2000, 8000));
     } else if (agent->state == AGENT_DECLARING && agent->withdraws) {
-        plan(agent, AGENT_IDLE, NULL, rng_below(rng_of(agent), 300));
+        plan(agent, AGENT_IDLE, nullptr, rng_below(rng_of(agent), 300));
     } else {
         agent->has_declared |= agent->state == AGENT_DECLARING && outcome->code != OUTCOME_CAPACITY;
         await_next_firing(agent);
@@ -395,10 +395,10 @@ static void agent_wake(void *arg)
 {
     struct agent *agent = arg;
     struct client *client = &agent->client;
-    client->wake = NULL;
-    if (client->request != NULL) {
-        client->request->client = NULL;
-        client->request = NULL;
+    client->wake = nullptr;
+    if (client->request != nullptr) {
+        client->request->client = nullptr;
+        client->request = nullptr;
         send_again(agent);
     } else if (agent->state == AGENT_IDLE) {
         begin_firing(agent);

@@ -16,7 +16,7 @@ void *audit_grow(void *base, size_t n, size_t *capacity, size_t size)
         wanted *= 2;
     }
     base = realloc(base, wanted * size);
-    CHECK(base != NULL);
+    CHECK(base != nullptr);
     memset((char *)base + *capacity * size, 0, (wanted - *capacity) * size);
     *capacity = wanted;
     return base;
@@ -25,7 +25,7 @@ void *audit_grow(void *base, size_t n, size_t *capacity, size_t size)
 struct audit *audit_open(struct sim_world *world, struct counts *counts)
 {
     struct audit *audit = calloc(1, sizeof *audit);
-    CHECK(audit != NULL);
+    CHECK(audit != nullptr);
     audit->world = world;
     audit->counts = counts;
     audit->model = contract_model_open(contract_core_rule);
@@ -118,7 +118,7 @@ static void make_buckets(struct audit *audit)
     audit->n_buckets = audit->n_buckets == 0 ? 1024 : audit->n_buckets * 2;
     free(audit->buckets);
     audit->buckets = calloc(audit->n_buckets, sizeof *audit->buckets);
-    CHECK(audit->buckets != NULL);
+    CHECK(audit->buckets != nullptr);
     for (size_t i = 0; i < audit->n_asks; i++) {
         *find_bucket(audit, audit->asks[i].fingerprint) = i + 1;
     }
@@ -128,7 +128,7 @@ struct ask *audit_find_ask(struct audit *audit, uint64_t fingerprint)
 {
     make_buckets(audit);
     uint64_t ask = *find_bucket(audit, fingerprint);
-    return ask == 0 ? NULL : &audit->asks[ask - 1];
+    return ask == 0 ? nullptr : &audit->asks[ask - 1];
 }
 
 /* ---- what clients ask ---- */
@@ -149,7 +149,7 @@ uint64_t audit_asked(struct audit *audit, const struct contract_command *command
     const struct command made = core_command(command, &parts);
     uint64_t fingerprint = audit_fingerprint_command(audit, &made);
     struct ask *ask = audit_find_ask(audit, fingerprint);
-    ask = ask == NULL ? make_ask(audit, command, fingerprint) : ask;
+    ask = ask == nullptr ? make_ask(audit, command, fingerprint) : ask;
     ask->attempts++;
     ask->waits = ask->waits || waits;
     audit_believe_asked(audit, command);

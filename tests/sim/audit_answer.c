@@ -28,19 +28,19 @@ static const struct unlogged_refusal *find_refusal(const struct audit *audit, co
             return refusal;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void audit_answered(struct audit *audit, const struct audit_answer *answer)
 {
     const struct unlogged_refusal *refusal = find_refusal(audit, answer);
     bool is_heartbeat = audit->asks[answer->ask].command.kind == CONTRACT_HEARTBEAT;
-    if (refusal != NULL && is_heartbeat) { /* a heartbeat may be answered from a stale table */
+    if (refusal != nullptr && is_heartbeat) { /* a heartbeat may be answered from a stale table */
         audit->counts->heartbeats_unlogged++;
         audit_heartbeat_answered(audit, answer, refusal->index);
         return;
     }
-    if (refusal != NULL && refusal->index >= answer->times.index) {
+    if (refusal != nullptr && refusal->index >= answer->times.index) {
         audit->counts->refusals_unlogged++;
         audit->floor = refusal->index > audit->floor ? refusal->index : audit->floor;
         return;
@@ -56,7 +56,7 @@ void audit_answered(struct audit *audit, const struct audit_answer *answer)
         audit->counts->windows_closed++;
         return;
     }
-    if (number == 0 && refusal != NULL) {
+    if (number == 0 && refusal != nullptr) {
         sim_fail(audit->world,
                  "this was refused at index %" PRIu64 ", and %" PRIu64 " had been applied before it was asked: %s",
                  refusal->index, answer->times.index, audit_tell(audit, &audit->asks[answer->ask]));

@@ -12,7 +12,7 @@ struct grant *audit_find_grant(struct audit *audit, uint64_t token)
             return &audit->grants[i - 1];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Until when a client trusts a lease of `ms`: it subtracts 0.1 % for drift, and its own clock is 500 ppm slow. */
@@ -26,14 +26,14 @@ static uint64_t believe_until(uint64_t since_ns, uint64_t ms)
 void audit_believe_asked(struct audit *audit, const struct contract_command *command)
 {
     uint64_t now_ns = audit->world->now_ns;
-    struct grant *grant = command->kind == CONTRACT_RELEASE ? audit_find_grant(audit, command->token) : NULL;
-    if (grant != NULL) {
+    struct grant *grant = command->kind == CONTRACT_RELEASE ? audit_find_grant(audit, command->token) : nullptr;
+    if (grant != nullptr) {
         grant->given_back = true;
     }
     for (int i = 0; i < command->n_renewals; i++) {
         const struct contract_renewal *renewal = &command->renewals[i];
         grant = audit_find_grant(audit, renewal->token);
-        if (grant != NULL) {
+        if (grant != nullptr) {
             grant->unheard =
                 audit_grow(grant->unheard, grant->n_unheard, &grant->unheard_capacity, sizeof *grant->unheard);
             grant->unheard[grant->n_unheard++] = (struct unheard){.asked_ns = now_ns, .from_ns = now_ns};
@@ -45,7 +45,7 @@ void audit_believe_settled(struct audit *audit, const struct contract_command *c
 {
     for (int i = 0; i < command->n_renewals; i++) {
         struct grant *grant = audit_find_grant(audit, command->renewals[i].token);
-        for (size_t j = 0; grant != NULL && j < grant->n_unheard; j++) {
+        for (size_t j = 0; grant != nullptr && j < grant->n_unheard; j++) {
             if (grant->unheard[j].asked_ns == asked_ns) {
                 grant->unheard[j] = grant->unheard[--grant->n_unheard];
                 break;
@@ -59,7 +59,7 @@ void audit_believe_settled(struct audit *audit, const struct contract_command *c
 static void believe(struct audit *audit, uint64_t token, size_t application, uint64_t until_ns)
 {
     struct grant *grant = audit_find_grant(audit, token);
-    if (grant != NULL && application >= grant->belief_by) {
+    if (grant != nullptr && application >= grant->belief_by) {
         grant->belief_by = application;
         grant->belief_ns = until_ns;
     }
@@ -70,7 +70,7 @@ static void believe(struct audit *audit, uint64_t token, size_t application, uin
 static void overtake(struct audit *audit, uint64_t token, uint64_t asked_ns)
 {
     struct grant *grant = audit_find_grant(audit, token);
-    for (size_t i = 0; grant != NULL && i < grant->n_unheard; i++) {
+    for (size_t i = 0; grant != nullptr && i < grant->n_unheard; i++) {
         struct unheard *unheard = &grant->unheard[i];
         unheard->from_ns = unheard->from_ns > asked_ns ? unheard->from_ns : asked_ns;
     }
@@ -205,7 +205,7 @@ static uint64_t renewed_since(const struct grant *grant, const struct ask *ask)
 
 void audit_believe_applied(struct audit *audit, const struct ask *ask, const struct contract_answer *answer)
 {
-    struct grant *grant = answer->has_grant ? audit_find_grant(audit, answer->grant.token) : NULL;
+    struct grant *grant = answer->has_grant ? audit_find_grant(audit, answer->grant.token) : nullptr;
     bool is_renewal = answer->has_grant && ask->command.kind != CONTRACT_ACQUIRE;
     if (is_renewal && answer->grant.deadline_ms == grant->deadline_ms && answer->grant.ttl_ms == grant->ttl_ms) {
         audit->counts->renewals_keeping_deadline++;

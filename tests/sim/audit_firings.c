@@ -13,7 +13,7 @@ static struct followed_job *job_named(struct audit *audit, struct slice schedule
             return &audit->jobs[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static struct attempt *find_attempt(const struct audit *audit, uint64_t token)
@@ -23,7 +23,7 @@ static struct attempt *find_attempt(const struct audit *audit, uint64_t token)
             return &audit->attempts[i - 1];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct truth audit_truth_of(const struct audit *audit, const struct followed_job *job, struct slice occurrence)
@@ -46,7 +46,7 @@ struct truth audit_truth_of(const struct audit *audit, const struct followed_job
 void audit_job_ran(struct audit *audit, uint64_t token, enum contract_result result)
 {
     struct attempt *attempt = find_attempt(audit, token);
-    if (attempt == NULL) {
+    if (attempt == nullptr) {
         return; /* an enforced job, while its timetable is missing or not enforced */
     }
     attempt->has_started = true;
@@ -176,19 +176,19 @@ static void follow_timetable(struct audit *audit, const struct command *command,
 {
     struct followed_job *job;
     bool is_declared = outcome->notes.declaration == DECLARATION_DECLARED;
-    if (command->kind == COMMAND_ACQUIRE && (job = job_named(audit, command->acquire.schedule_id)) != NULL) {
+    if (command->kind == COMMAND_ACQUIRE && (job = job_named(audit, command->acquire.schedule_id)) != nullptr) {
         if (is_declared) {
             audit_hear_declaration(audit, job, command->acquire.declaration, &command->acquire.facts);
         }
         audit_hear_request(job, &command->acquire.facts);
     } else if (command->kind == COMMAND_PUT_TIMETABLE && is_declared &&
-               (job = job_named(audit, command->put_timetable.schedule_id)) != NULL) {
+               (job = job_named(audit, command->put_timetable.schedule_id)) != nullptr) {
         audit_hear_declaration(audit, job, &command->put_timetable.declaration, &command->put_timetable.facts);
     } else if (command->kind == COMMAND_DELETE_TIMETABLE && outcome->is_timetable_gone &&
-               (job = job_named(audit, command->delete_timetable.schedule_id)) != NULL) {
+               (job = job_named(audit, command->delete_timetable.schedule_id)) != nullptr) {
         audit_hear_deletion(audit, job, slice_is_present(command->delete_timetable.holder));
     } else if (command->kind == COMMAND_TICK && !outcome->repeated &&
-               (job = job_named(audit, command->tick.schedule_id)) != NULL) {
+               (job = job_named(audit, command->tick.schedule_id)) != nullptr) {
         audit_hear_tick(audit, job, &command->tick);
     }
 }
@@ -198,14 +198,14 @@ void audit_follow_jobs(struct audit *audit, const struct command *command, const
     const struct followed_job *job;
     struct attempt *attempt;
     follow_timetable(audit, command, outcome);
-    if (command->kind == COMMAND_ACQUIRE && (job = job_named(audit, command->acquire.schedule_id)) != NULL) {
+    if (command->kind == COMMAND_ACQUIRE && (job = job_named(audit, command->acquire.schedule_id)) != nullptr) {
         hear_acquire(audit, job, &command->acquire, outcome, audit->hearing.now_ms);
     } else if (command->kind == COMMAND_RENEW && outcome->code == OUTCOME_DONE &&
-               (attempt = find_attempt(audit, command->renew.token)) != NULL) {
+               (attempt = find_attempt(audit, command->renew.token)) != nullptr) {
         hear_confirmation(audit, attempt);
     } else if (command->kind == COMMAND_RELEASE && outcome->has_run &&
-               job_named(audit, command->release.schedule_id) != NULL &&
-               (attempt = find_attempt(audit, command->release.token)) != NULL) {
+               job_named(audit, command->release.schedule_id) != nullptr &&
+               (attempt = find_attempt(audit, command->release.token)) != nullptr) {
         hear_report(attempt, command->release.outcome);
     }
 }

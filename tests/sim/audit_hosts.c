@@ -57,8 +57,8 @@ static void check_down(struct audit *audit, const struct contract_command *timeo
     const char *objection = silent_ns < TIMEOUT_NS - drift_ns(audit)   ? "a heartbeat was acknowledged in time"
                             : led_ms < TIMEOUT_NS / SIM_MS - 1         ? "the leader is too new"
                             : agent->ended_ns < agent->acknowledged_ns ? "it has never stopped sending"
-                                                                       : NULL;
-    if (objection != NULL) {
+                                                                       : nullptr;
+    if (objection != nullptr) {
         sim_fail(audit->world,
                  "agent %s of %s is marked as down, but %s (silent for %" PRIu64 " ms, led for %" PRIu64 " ms)",
                  timeout->presence.agent, timeout->name, objection, (uint64_t)(silent_ns / SIM_MS), led_ms);
@@ -76,7 +76,7 @@ void audit_check_presence(struct audit *audit, const struct lock_table *table, c
         return;
     }
     bool may_forget_members =
-        audit->promise != NULL && (command->kind == COMMAND_FORGET_HOST ||
+        audit->promise != nullptr && (command->kind == COMMAND_FORGET_HOST ||
                                    (command->kind == COMMAND_AGENT_TIMEOUT && command->agent_timeout.forgets));
     struct lock_table_counts after;
     lock_table_count(table, &after);
@@ -110,7 +110,7 @@ static void check_withdrawal(struct audit *audit, const struct contract_command 
         const struct process_name *name = &process_names[i];
         bool is_own =
             strcmp(name->host, withdrawal->body.holder) == 0 && (own[0] == '\0' || strcmp(name->agent, own) == 0);
-        if (is_own || strstr(audit->agents[i].jobs, line) == NULL) {
+        if (is_own || strstr(audit->agents[i].jobs, line) == nullptr) {
             continue;
         }
         if (deletes) {

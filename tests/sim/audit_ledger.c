@@ -188,18 +188,18 @@ static void add_requested(struct followed_job *job, const struct ledger *ledger,
 void audit_follow_ledgers(struct audit *audit, struct lock_table *table)
 {
     for (struct followed_job *job = audit->jobs; job < audit->jobs + JOBS && audit->clocks_are_sound; job++) {
-        const struct ledger *ledger = job->may_add || job->may_drop ? read_ledger(table, job) : NULL;
+        const struct ledger *ledger = job->may_add || job->may_drop ? read_ledger(table, job) : nullptr;
         if (job->may_drop && ledger->n < LIMIT_FIRINGS) {
             excuse_dropped(audit, job, ledger);
         }
-        for (size_t i = 0; ledger != NULL && i < ledger->n; i++) {
+        for (size_t i = 0; ledger != nullptr && i < ledger->n; i++) {
             const struct firing_image *record = &ledger->views[i].record;
             if (is_planned(record) && is_single(record) &&
                 ((job->may_drop && !record->is_ahead) || record->planned_s < job->next_s)) {
                 add_requested(job, ledger, record->planned_s);
             }
         }
-        job->is_trimmed = job->is_trimmed || (ledger != NULL && ledger->n >= LIMIT_FIRINGS);
+        job->is_trimmed = job->is_trimmed || (ledger != nullptr && ledger->n >= LIMIT_FIRINGS);
         job->may_add = job->may_drop = false;
         job->closed_wall_ms = job->ticked_wall_ms;
     }

@@ -65,7 +65,7 @@ void audit_waiting(struct audit *audit, uint64_t number, uint64_t arrived_ns, st
     struct contract_command waiting = ask->command;
     waiting.wait_age = now_ns < arrived_ns + LIMIT_TURN_HOLD_MS * SIM_MS ? CONTRACT_WAIT_BRIEF : CONTRACT_WAIT_LONG;
     const char *code = contract_model_probe(audit->model, &waiting, &answer);
-    if (answer.notes.blocked_by != NULL && strcmp(answer.notes.blocked_by, "order") == 0) {
+    if (answer.notes.blocked_by != nullptr && strcmp(answer.notes.blocked_by, "order") == 0) {
         audit->turn_kept_ns = now_ns; /* those behind it in the queue wait too */
     }
     uint64_t token = newest_grant_beside(audit, ask->command.name);

@@ -17,7 +17,7 @@ bool audit_is_same_job(const char *a, const char *b)
 
 void audit_follow_rolling(struct audit *audit, const struct contract_command *command, const struct outcome *outcome)
 {
-    if (audit->promise == NULL) {
+    if (audit->promise == nullptr) {
         return;
     }
     const char *complaint = contract_promise_hear(audit->promise, command, outcome);

@@ -86,7 +86,7 @@ static void move_time(struct audit *audit, const struct contract_entry *entry)
 {
     const struct contract_event *events;
     contract_model_advance(audit->model, entry);
-    if (audit->promise != NULL) {
+    if (audit->promise != nullptr) {
         contract_promise_advance(audit->promise, entry->now_ms);
     }
     size_t n_events = contract_model_events(audit->model, &events);
@@ -224,9 +224,9 @@ static struct ask *find_ask(struct audit *audit, const struct command *command, 
     struct command asked = *command;
     struct firing_facts *added = asked.kind == COMMAND_ACQUIRE         ? &asked.acquire.facts
                                  : asked.kind == COMMAND_PUT_TIMETABLE ? &asked.put_timetable.facts
-                                                                       : NULL;
+                                                                       : nullptr;
     struct contract_facts facts = {0};
-    if (added != NULL) {
+    if (added != nullptr) {
         facts = core_facts(added);
         *added = (struct firing_facts){0};
     }
@@ -239,15 +239,15 @@ static struct ask *find_ask(struct audit *audit, const struct command *command, 
     }
     struct declaration declaration;
     bool is_later_try =
-        asked.kind == COMMAND_ACQUIRE && asked.acquire.declaration != NULL && asked.acquire.declaration->keeps_existing;
+        asked.kind == COMMAND_ACQUIRE && asked.acquire.declaration != nullptr && asked.acquire.declaration->keeps_existing;
     if (is_later_try) {
         declaration = *asked.acquire.declaration;
         declaration.keeps_existing = false;
         asked.acquire.declaration = &declaration;
     }
     struct ask *ask = audit_find_ask(audit, audit_fingerprint_command(audit, &asked));
-    if (ask == NULL || (is_later_try && (!ask->waits || ask->last_application == 0))) {
-        return NULL;
+    if (ask == nullptr || (is_later_try && (!ask->waits || ask->last_application == 0))) {
+        return nullptr;
     }
     ask->command.facts = facts;
     if (asked.kind == COMMAND_ACQUIRE) {
@@ -277,7 +277,7 @@ void audit_came_out(struct audit *audit, const struct command *command, const st
         return;
     }
     struct ask *ask = find_ask(audit, command, outcome);
-    if (ask == NULL) {
+    if (ask == nullptr) {
         sim_fail(audit->world, "index %" PRIu64 " has a command of kind %d that nobody asked for", audit->hearing.index,
                  (int)command->kind);
         return;
@@ -297,7 +297,7 @@ static void judge_refusal(struct audit *audit, const struct apply_context *conte
                           const struct outcome *outcome)
 {
     struct contract_entry entry = contract_model_time(audit->model);
-    if (context != NULL) {
+    if (context != nullptr) {
         entry = (struct contract_entry){
             .now_ms = context->now_ms, .wall_ms = context->wall_ms, .wall_is_agreed = context->wall_is_agreed};
     }
@@ -324,7 +324,7 @@ void audit_unlogged(struct audit *audit, const struct lock_table *table, const s
     struct lock_table_counts counts;
     lock_table_count(table, &counts);
     struct ask *ask = find_ask(audit, command, outcome);
-    if (ask == NULL) {
+    if (ask == nullptr) {
         sim_fail(audit->world, "a command that nobody asked for was answered at index %" PRIu64, counts.index);
         return;
     }
@@ -417,7 +417,7 @@ void audit_applied(struct audit *audit, const char *node, struct lock_table *tab
     } else if (counts.index > 0) { /* index 0: a snapshot from before the first command */
         follow(audit, node, counts.index, table);
     }
-    audit->hearing.table = NULL;
+    audit->hearing.table = nullptr;
     if (rng_below(&audit->rng, CHECK_EVERY) == 0) {
         lock_table_check(table);
     }
@@ -467,7 +467,7 @@ void audit_leads(struct audit *audit, const char *node, uint64_t term)
 {
     if (term >= audit->n_terms) {
         audit->leaders = realloc(audit->leaders, (term + TERMS_STEP) * sizeof *audit->leaders);
-        CHECK(audit->leaders != NULL);
+        CHECK(audit->leaders != nullptr);
         memset(audit->leaders + audit->n_terms, 0, (term + TERMS_STEP - audit->n_terms) * sizeof *audit->leaders);
         audit->n_terms = term + TERMS_STEP;
     }

@@ -12,8 +12,8 @@ uint32_t __wrap_rules_version_newest(void);
 uint32_t __real_rules_version_newest(void);
 uint32_t __wrap_rules_version_newest(void)
 {
-    const struct sim_node *node = running == NULL ? NULL : running->current;
-    return node == NULL || node->build == 0 ? __real_rules_version_newest() : node->build;
+    const struct sim_node *node = running == nullptr ? nullptr : running->current;
+    return node == nullptr || node->build == 0 ? __real_rules_version_newest() : node->build;
 }
 
 void builds_enter(struct member *member)
@@ -23,7 +23,7 @@ void builds_enter(struct member *member)
 
 void builds_leave(struct member *member)
 {
-    member->cluster->world.current = NULL;
+    member->cluster->world.current = nullptr;
 }
 
 void builds_open(struct cluster *cluster)
@@ -38,7 +38,7 @@ void builds_open(struct cluster *cluster)
 
 void builds_close(void)
 {
-    running = NULL;
+    running = nullptr;
 }
 
 /* Whether the member runs the newest build, or will at its next start if it is down. */
@@ -79,7 +79,7 @@ static void upgrade(void *arg)
         struct member *member = &cluster->members[(first + i) % MEMBERS];
         if (!is_newest(member)) {
             replace(member);
-            (void)sim_schedule(&cluster->world, NULL, rng_between(&cluster->rng, 200, 5000) * SIM_MS, SIM_SCENARIO,
+            (void)sim_schedule(&cluster->world, nullptr, rng_between(&cluster->rng, 200, 5000) * SIM_MS, SIM_SCENARIO,
                                upgrade, cluster);
             return;
         }
@@ -89,7 +89,7 @@ static void upgrade(void *arg)
 void builds_begin(struct cluster *cluster)
 {
     if (cluster->upgrades) {
-        (void)sim_schedule(&cluster->world, NULL, rng_between(&cluster->rng, 3, 20) * SIM_S, SIM_SCENARIO, upgrade,
+        (void)sim_schedule(&cluster->world, nullptr, rng_between(&cluster->rng, 3, 20) * SIM_S, SIM_SCENARIO, upgrade,
                            cluster);
     }
 }
@@ -97,7 +97,7 @@ void builds_begin(struct cluster *cluster)
 void builds_check(struct cluster *cluster)
 {
     struct member *leader = cluster_leader(cluster);
-    if (cluster->world.failed || leader == NULL || leader->replica == NULL || !builds_are_newest(cluster)) {
+    if (cluster->world.failed || leader == nullptr || leader->replica == nullptr || !builds_are_newest(cluster)) {
         return;
     }
     for (unsigned i = 0; i < MEMBERS; i++) {

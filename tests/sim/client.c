@@ -18,7 +18,7 @@ static void wake_in(struct client *client, uint64_t ns)
 {
     struct sim_world *world = &client->cluster->world;
     sim_cancel(world, client->wake);
-    client->wake = sim_schedule(world, NULL, ns, SIM_SCENARIO, client_wake, client);
+    client->wake = sim_schedule(world, nullptr, ns, SIM_SCENARIO, client_wake, client);
 }
 
 /* Sends the current request to a random member. */
@@ -33,14 +33,14 @@ static void client_send(struct client *client)
         wake_in(client, rng_between(&cluster->rng, 10, 100) * SIM_MS);
         return;
     }
-    if (client->current != NULL && !cluster->calm && rng_chance(&cluster->rng, DELAYED_PER_MILLE)) {
+    if (client->current != nullptr && !cluster->calm && rng_chance(&cluster->rng, DELAYED_PER_MILLE)) {
         request_send(member, client, client->current, rng_between(&cluster->rng, ABANDON_MS, DELAY_MS) * SIM_MS);
         client->hangs_up = false;
         wake_in(client, rng_below(&cluster->rng, ABANDON_MS) * SIM_MS);
         return;
     }
     request_send(member, client, client->current, 0);
-    uint64_t wait_ns = client->current == NULL ? 0 : client->current->wait_ms * SIM_MS;
+    uint64_t wait_ns = client->current == nullptr ? 0 : client->current->wait_ms * SIM_MS;
     client->hangs_up = wait_ns > 0 && rng_chance(&cluster->rng, 250);
     wake_in(client, client->hangs_up ? rng_below(&cluster->rng, wait_ns) : wait_ns + PATIENCE_NS);
 }
@@ -60,7 +60,7 @@ static void begin(struct client *client, enum client_state state, struct sending
 static void rest(struct client *client)
 {
     sending_drop(client->current);
-    client->current = NULL;
+    client->current = nullptr;
     client->state = CLIENT_IDLE;
     client->attempts = 0;
     wake_in(client, rng_below(&client->cluster->rng, 2 * client->cluster->think_ms * SIM_MS) + SIM_MS);
@@ -126,7 +126,7 @@ static void begin_something(struct client *client)
     } else if (client->cluster->only_agents || client->cluster->options->is_rolling) {
         wake_in(client, SIM_S);
     } else if (die < 100) {
-        begin(client, CLIENT_IDLE, NULL); /* a read */
+        begin(client, CLIENT_IDLE, nullptr); /* a read */
     } else if (die < 180) {
         begin(client, CLIENT_OPERATING, make_order(client));
     } else {
@@ -226,13 +226,13 @@ static void client_wake(void *arg)
 {
     struct client *client = arg;
     struct cluster *cluster = client->cluster;
-    client->wake = NULL;
-    if (client->request != NULL && client->hangs_up) {
+    client->wake = nullptr;
+    if (client->request != nullptr && client->hangs_up) {
         request_cancel(client->request);
         hung_up(client);
-    } else if (client->request != NULL) { /* timed out; the request may still take effect */
-        client->request->client = NULL;
-        client->request = NULL;
+    } else if (client->request != nullptr) { /* timed out; the request may still take effect */
+        client->request->client = nullptr;
+        client->request = nullptr;
         cluster->counts.unknowns++;
         retry(client, 1);
     } else if (client->state == CLIENT_IDLE) {
@@ -258,9 +258,9 @@ void client_open(struct client *client, struct cluster *cluster, unsigned index)
 void client_close(struct client *client)
 {
     sim_cancel(&client->cluster->world, client->wake);
-    client->wake = NULL;
-    if (client->request != NULL) {
-        client->request->client = NULL;
+    client->wake = nullptr;
+    if (client->request != nullptr) {
+        client->request->client = nullptr;
     }
     sending_drop(client->current);
     sending_drop(client->acquire);

@@ -19,7 +19,7 @@ static void jump(void *arg)
     int64_t by_ms = (int64_t)rng_between(&cluster->rng, 1, most_ms < JUMP_MAX_MS ? most_ms : JUMP_MAX_MS);
     member->node->wall_ms += rng_chance(&cluster->rng, 500) ? by_ms : -by_ms;
     cluster->counts.clock_jumps++;
-    (void)sim_schedule(&cluster->world, NULL, rng_between(&cluster->rng, 1, 60) * SIM_S, SIM_SCENARIO, jump, member);
+    (void)sim_schedule(&cluster->world, nullptr, rng_between(&cluster->rng, 1, 60) * SIM_S, SIM_SCENARIO, jump, member);
 }
 
 void clocks_open(struct cluster *cluster)
@@ -40,7 +40,7 @@ void clocks_open(struct cluster *cluster)
         member->node->wall_ms =
             true_wall_ms(&cluster->world) + (int64_t)rng_below(&cluster->rng, 2 * SKEW_MS) - SKEW_MS;
         if (!are_sound || i == wrong) {
-            (void)sim_schedule(&cluster->world, NULL, rng_between(&cluster->rng, 1, i == wrong ? 15 : 60) * SIM_S,
+            (void)sim_schedule(&cluster->world, nullptr, rng_between(&cluster->rng, 1, i == wrong ? 15 : 60) * SIM_S,
                                SIM_SCENARIO, jump, member);
         }
     }

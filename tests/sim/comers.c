@@ -12,18 +12,18 @@ void comers_forget(struct member *via)
     struct cluster *cluster = via->cluster;
     for (unsigned i = 0; i < MEMBERS; i++) {
         struct order *join = &cluster->members[i].join;
-        join->via = join->via == via ? NULL : join->via;
+        join->via = join->via == via ? nullptr : join->via;
     }
-    cluster->transfer.via = cluster->transfer.via == via ? NULL : cluster->transfer.via;
+    cluster->transfer.via = cluster->transfer.via == via ? nullptr : cluster->transfer.via;
 }
 
 bool members_are_settled(struct cluster *cluster)
 {
     struct member *leader = cluster_leader(cluster);
-    if (leader == NULL || !member_takes_orders(leader)) {
+    if (leader == nullptr || !member_takes_orders(leader)) {
         return false;
     }
-    if (!builds_are_newest(cluster) || cluster->leaver != NULL) {
+    if (!builds_are_newest(cluster) || cluster->leaver != nullptr) {
         return false;
     }
     for (unsigned i = 0; i < MEMBERS; i++) {
@@ -34,7 +34,7 @@ bool members_are_settled(struct cluster *cluster)
     struct replica_status status;
     replica_status(leader->replica, &status);
     const struct lock_table *table = replica_table(leader->replica);
-    return status.ready && status.n_members == roster_size(cluster) && table != NULL &&
+    return status.ready && status.n_members == roster_size(cluster) && table != nullptr &&
            status.rules_version == leader->build && lock_table_member_change(table)->kind == MEMBER_CHANGE_NONE;
 }
 
@@ -45,7 +45,7 @@ static void ask(void *arg);
 static void ask_again(struct member *member)
 {
     uint64_t ns = rng_between(&member->cluster->rng, 50, 600) * SIM_MS;
-    (void)sim_schedule(&member->cluster->world, NULL, ns, SIM_SCENARIO, ask, member);
+    (void)sim_schedule(&member->cluster->world, nullptr, ns, SIM_SCENARIO, ask, member);
 }
 
 static void has_come(struct member *member)
@@ -64,14 +64,14 @@ static void has_come(struct member *member)
 static void come(struct member *member, uint64_t id)
 {
     struct error_text text = {.text = ""};
-    const uint8_t *cluster_id = NULL;
+    const uint8_t *cluster_id = nullptr;
     for (unsigned i = 0; i < MEMBERS; i++) {
         const struct member *other = &member->cluster->members[i];
         if (other != member && member_takes_orders(other)) {
             cluster_id = storage_identity(other->storage)->cluster_id;
         }
     }
-    if (cluster_id == NULL) {
+    if (cluster_id == nullptr) {
         ask_again(member);
         return;
     }
@@ -93,7 +93,7 @@ static void come(struct member *member, uint64_t id)
 static void arrive(void *arg)
 {
     struct member *member = arg;
-    bool waits = member->joins && member->state == MEMBER_UP && !member->node->doomed && member->replica == NULL;
+    bool waits = member->joins && member->state == MEMBER_UP && !member->node->doomed && member->replica == nullptr;
     if (waits && member->join.id != 0) {
         come(member, member->join.id);
     }
@@ -102,10 +102,10 @@ static void arrive(void *arg)
 static void join_done(struct operation *operation, enum operation_status status, const struct outcome *outcome)
 {
     struct member *member = operation->data;
-    member->join.via = NULL;
+    member->join.via = nullptr;
     if (status == OPERATION_APPLIED && outcome->code == OUTCOME_DONE) {
         member->join.id = outcome->member.id;
-        (void)sim_schedule(&member->cluster->world, NULL, SIM_MS, SIM_SCENARIO, arrive, member);
+        (void)sim_schedule(&member->cluster->world, nullptr, SIM_MS, SIM_SCENARIO, arrive, member);
     } else {
         ask_again(member);
     }
@@ -117,10 +117,10 @@ static void ask(void *arg)
     struct cluster *cluster = member->cluster;
     struct member *via = &cluster->members[rng_below(&cluster->rng, MEMBERS)];
     struct order *join = &member->join;
-    if (!member->joins || member->state != MEMBER_UP || member->node->doomed || member->replica != NULL) {
+    if (!member->joins || member->state != MEMBER_UP || member->node->doomed || member->replica != nullptr) {
         return; /* the next start of the process asks again */
     }
-    if (join->via != NULL || !member_takes_orders(via)) {
+    if (join->via != nullptr || !member_takes_orders(via)) {
         ask_again(member);
         return;
     }
@@ -142,7 +142,7 @@ static void ask(void *arg)
 enum error comer_start(struct member *member, struct error_text *text)
 {
     const struct storage_identity *identity = storage_identity(member->storage);
-    if (identity != NULL && identity->initialised) { /* it had joined before it died */
+    if (identity != nullptr && identity->initialised) { /* it had joined before it died */
         has_come(member);
         return member_start_replica(member, text);
     }
@@ -181,7 +181,7 @@ void comer_recruit(struct member *member)
 
 void comer_in(struct member *member, uint64_t ns)
 {
-    (void)sim_schedule(&member->cluster->world, NULL, ns, SIM_SCENARIO, begin, member);
+    (void)sim_schedule(&member->cluster->world, nullptr, ns, SIM_SCENARIO, begin, member);
 }
 
 /* ---- leadership ---- */
@@ -189,20 +189,20 @@ void comer_in(struct member *member, uint64_t ns)
 static void transfer_done(struct operation *operation, enum operation_status status, const struct outcome *outcome)
 {
     struct cluster *cluster = operation->data;
-    cluster->transfer.via = NULL;
+    cluster->transfer.via = nullptr;
     cluster->counts.transfers += status == OPERATION_APPLIED && outcome->code == OUTCOME_DONE;
 }
 
 void transfer_leadership(struct cluster *cluster, struct member *via, const struct member *to)
 {
     struct order *transfer = &cluster->transfer;
-    if (transfer->via != NULL || !member_takes_orders(via)) {
+    if (transfer->via != nullptr || !member_takes_orders(via)) {
         return;
     }
     transfer->via = via;
     transfer->operation = (struct operation){
         .command = {.kind = COMMAND_TRANSFER,
-                    .transfer = {.to = to == NULL ? (struct slice){0} : slice_of(to->node->name)}},
+                    .transfer = {.to = to == nullptr ? (struct slice){0} : slice_of(to->node->name)}},
         .done = transfer_done,
         .data = cluster,
     };

@@ -47,7 +47,7 @@ bool fault_choice_parse(struct fault_choice *choice, const char *text)
 
 bool fault_choice_has(const struct fault_choice *choice, uint32_t number)
 {
-    if (choice == NULL) {
+    if (choice == nullptr) {
         return true;
     }
     bool named = false;
@@ -92,7 +92,7 @@ void fault_end(struct faults *faults)
 void fault_tell(const struct faults *faults, uint64_t now_ns, const char *what, const char *whom)
 {
     struct fault_list *list = faults->list;
-    if (list == NULL || faults->number == 0) {
+    if (list == nullptr || faults->number == 0) {
         return;
     }
     if (list->n == 0 || list->faults[list->n - 1].number != faults->number) {

@@ -35,7 +35,7 @@ static void add(struct buffer *facts, const void *bytes, size_t len)
 static void look_at_identity(const struct storage *storage, struct buffer *facts)
 {
     const struct storage_identity *identity = storage_identity(storage);
-    if (identity == NULL) {
+    if (identity == nullptr) {
         return;
     }
     add(facts, identity->name, strlen(identity->name));
@@ -99,7 +99,7 @@ static void look_take(struct member *member, struct sim_disk *disk, bool only_lo
 {
     struct sim_node *looker = member->cluster->looker;
     struct storage_options options;
-    struct storage *storage = NULL;
+    struct storage *storage = nullptr;
     struct storage_loaded loaded;
     struct buffer facts;
     memset(look, 0, sizeof *look);
@@ -109,7 +109,7 @@ static void look_take(struct member *member, struct sim_disk *disk, bool only_lo
     options.disk = &looker->disk_functions;
     options.loop = &looker->loop;
     options.fatal = looker_fatal;
-    options.note = NULL;
+    options.note = nullptr;
     options.only_look = only_look;
     options.arg = look;
     look->error = storage_open(&options, &storage, &look->text);
@@ -117,7 +117,7 @@ static void look_take(struct member *member, struct sim_disk *disk, bool only_lo
     if (look->opened) {
         buffer_init(&facts);
         look_at_identity(storage, &facts);
-        if (storage_identity(storage) != NULL && storage_identity(storage)->initialised) {
+        if (storage_identity(storage) != nullptr && storage_identity(storage)->initialised) {
             storage_loaded(storage, &loaded);
             add(&facts, &loaded.term, sizeof loaded.term);
             add(&facts, &loaded.vote, sizeof loaded.vote);
@@ -128,11 +128,11 @@ static void look_take(struct member *member, struct sim_disk *disk, bool only_lo
         buffer_close(&facts);
     }
     sim_node_kill_begin(looker, SIM_KILLED);
-    if (storage != NULL) {
+    if (storage != nullptr) {
         storage_crash(storage);
     }
     sim_node_kill_end(looker);
-    looker->disk = NULL;
+    looker->disk = nullptr;
 }
 
 static bool same_beginning(const struct look *sound, const struct look *damaged)
@@ -262,7 +262,7 @@ static void judge(struct member *member, const struct place *place, enum sim_blo
             fail(member, place, "gives the wrong error");
         } else if (changed) {
             fail(member, place, "was refused, and the disk was changed");
-        } else if (strstr(damaged->text.text, place->path) == NULL) {
+        } else if (strstr(damaged->text.text, place->path) == nullptr) {
             fail(member, place, "was refused without naming the file");
         }
         return;
@@ -355,7 +355,7 @@ static void try_loss(struct member *member, const struct sim_disk *sound_disk, c
     struct place place;
     choose_any(rng, before, &place);
     char *slash = strchr(place.path, '/');
-    if (slash != NULL && rng_chance(rng, 100)) {
+    if (slash != nullptr && rng_chance(rng, 100)) {
         *slash = '\0'; /* the directory, with everything */
     }
     sim_disk_remove(before, place.path);
@@ -428,7 +428,7 @@ static void try_twice(struct member *member, const struct sim_disk *left, const 
 void flip_try(struct member *member)
 {
     struct look *looks = malloc(2 * sizeof *looks);
-    CHECK(looks != NULL);
+    CHECK(looks != nullptr);
     struct sim_disk *left = sim_disk_clone(member->node->disk);
     look_take(member, member->node->disk, false, &looks[0]);
     struct sim_disk_calls calls = sim_disk_calls(member->node->disk);

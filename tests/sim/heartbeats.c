@@ -17,7 +17,7 @@ static void wake_in(struct process *process, uint64_t ms)
 {
     struct client *client = &process->client;
     sim_cancel(&client->cluster->world, client->wake);
-    client->wake = sim_schedule(&client->cluster->world, NULL, ms * SIM_MS, SIM_SCENARIO, process_wake, process);
+    client->wake = sim_schedule(&client->cluster->world, nullptr, ms * SIM_MS, SIM_SCENARIO, process_wake, process);
 }
 
 static void start(struct process *process)
@@ -89,10 +89,10 @@ static void process_wake(void *arg)
 {
     struct process *process = arg;
     struct client *client = &process->client;
-    client->wake = NULL;
-    if (client->request != NULL) {
-        client->request->client = NULL;
-        client->request = NULL;
+    client->wake = nullptr;
+    if (client->request != nullptr) {
+        client->request->client = nullptr;
+        client->request = nullptr;
     }
     if (!process->is_running) {
         start(process);

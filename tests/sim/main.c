@@ -99,21 +99,21 @@ static const struct fault_choice *faults(const char *text, bool only)
 static void parse(int argc, char **argv, struct options *options)
 {
     static const struct option table[] = {
-        {"seeds", required_argument, NULL, 's'},
-        {"from", required_argument, NULL, 'f'},
-        {"fresh", no_argument, NULL, 'r'},
-        {"steps", required_argument, NULL, 'n'},
-        {"jobs", required_argument, NULL, 'j'},
-        {"verbose", no_argument, NULL, 'v'},
-        {"without-guard", required_argument, NULL, 'g'},
-        {"without", required_argument, NULL, 'w'},
-        {"only", required_argument, NULL, 'o'},
-        {"no-shrink", no_argument, NULL, 'k'},
-        {"rolling", no_argument, NULL, 'l'},
-        {NULL, 0, NULL, 0},
+        {"seeds", required_argument, nullptr, 's'},
+        {"from", required_argument, nullptr, 'f'},
+        {"fresh", no_argument, nullptr, 'r'},
+        {"steps", required_argument, nullptr, 'n'},
+        {"jobs", required_argument, nullptr, 'j'},
+        {"verbose", no_argument, nullptr, 'v'},
+        {"without-guard", required_argument, nullptr, 'g'},
+        {"without", required_argument, nullptr, 'w'},
+        {"only", required_argument, nullptr, 'o'},
+        {"no-shrink", no_argument, nullptr, 'k'},
+        {"rolling", no_argument, nullptr, 'l'},
+        {nullptr, 0, nullptr, 0},
     };
     *options = (struct options){.seeds = 1, .from = 1, .steps = DEFAULT_STEPS, .jobs = 1, .shrinks = true};
-    for (int c; (c = getopt_long(argc, argv, "", table, NULL)) != -1;) {
+    for (int c; (c = getopt_long(argc, argv, "", table, nullptr)) != -1;) {
         switch (c) {
         case 's':
             options->seeds = number(optarg);
@@ -277,13 +277,13 @@ static void run_workers(const struct options *options, struct worker *workers)
 /* Shrinks only the lowest failed seed, since the others may have the same cause. */
 static void shrink_first_failed(const struct options *options, const struct worker *workers)
 {
-    const struct worker *first = NULL;
+    const struct worker *first = nullptr;
     for (uint64_t i = 0; i < options->jobs; i++) {
-        if (workers[i].failed > 0 && (first == NULL || workers[i].first_failed < first->first_failed)) {
+        if (workers[i].failed > 0 && (first == nullptr || workers[i].first_failed < first->first_failed)) {
             first = &workers[i];
         }
     }
-    if (first != NULL) {
+    if (first != nullptr) {
         struct scenario_options scenario = scenario_of(options, first->first_failed);
         again_with_fewer_faults(&scenario);
     }
@@ -365,7 +365,7 @@ int main(int argc, char **argv)
     (void)mallopt(M_TRIM_THRESHOLD, 8 * HEAP_KEPT);
     (void)printf("sim: seeds from %" PRIu64 "\n", options.from);
     struct worker *workers =
-        mmap(NULL, options.jobs * sizeof *workers, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        mmap(nullptr, options.jobs * sizeof *workers, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     CHECK(workers != MAP_FAILED);
     run_workers(&options, workers);
     if (options.shrinks) {

@@ -14,17 +14,17 @@ static void *grow(void *base, size_t n, size_t *capacity, size_t size)
     }
     *capacity = *capacity == 0 ? 8 : *capacity * 2;
     base = realloc(base, *capacity * size);
-    CHECK(base != NULL);
+    CHECK(base != nullptr);
     return base;
 }
 
 static void *copy_of(const void *base, size_t len)
 {
     if (len == 0) {
-        return NULL;
+        return nullptr;
     }
     void *copy = malloc(len);
-    CHECK(copy != NULL);
+    CHECK(copy != nullptr);
     memcpy(copy, base, len);
     return copy;
 }
@@ -38,7 +38,7 @@ static struct media_name *names_find(const struct media_names *names, const char
             return &names->names[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void copy_name(char to[MEDIA_NAME_BYTES], const char *from)
@@ -52,7 +52,7 @@ static void copy_name(char to[MEDIA_NAME_BYTES], const char *from)
 static void names_set(struct media_names *names, const char *name, uint32_t inode)
 {
     struct media_name *entry = names_find(names, name);
-    if (entry == NULL) {
+    if (entry == nullptr) {
         names->names = grow(names->names, names->n, &names->capacity, sizeof *names->names);
         entry = &names->names[names->n++];
         copy_name(entry->name, name);
@@ -63,7 +63,7 @@ static void names_set(struct media_names *names, const char *name, uint32_t inod
 static void names_remove(struct media_names *names, const char *name, uint32_t inode)
 {
     struct media_name *entry = names_find(names, name);
-    if (entry != NULL && entry->inode == inode) {
+    if (entry != nullptr && entry->inode == inode) {
         *entry = names->names[--names->n];
     }
 }
@@ -112,16 +112,16 @@ static void inode_free(struct media_inode *inode)
 static uint32_t inode_add(struct media *media, bool directory)
 {
     uint32_t number = 0;
-    while (number < media->n_inodes && media->inodes[number] != NULL) {
+    while (number < media->n_inodes && media->inodes[number] != nullptr) {
         number++;
     }
     if (number == media->n_inodes) {
         media->inodes = realloc(media->inodes, (media->n_inodes + 1) * sizeof(struct media_inode *));
-        CHECK(media->inodes != NULL);
+        CHECK(media->inodes != nullptr);
         media->n_inodes++;
     }
     struct media_inode *inode = calloc(1, sizeof *inode);
-    CHECK(inode != NULL);
+    CHECK(inode != nullptr);
     inode->directory = directory;
     buffer_init(&inode->live);
     buffer_init(&inode->durable);
@@ -132,7 +132,7 @@ static uint32_t inode_add(struct media *media, bool directory)
 struct media *media_open(unsigned sector_bytes)
 {
     struct media *media = calloc(1, sizeof *media);
-    CHECK(media != NULL);
+    CHECK(media != nullptr);
     media->sector_bytes = sector_bytes;
     CHECK(inode_add(media, true) == MEDIA_ROOT);
     return media;
@@ -141,7 +141,7 @@ struct media *media_open(unsigned sector_bytes)
 static struct media_inode *inode_clone(const struct media_inode *from)
 {
     struct media_inode *inode = calloc(1, sizeof *inode);
-    CHECK(inode != NULL);
+    CHECK(inode != nullptr);
     inode->directory = from->directory;
     inode->lying = from->lying;
     buffer_append(&inode->live, from->live.base, from->live.len);
@@ -163,12 +163,12 @@ static struct media_inode *inode_clone(const struct media_inode *from)
 struct media *media_clone(const struct media *from)
 {
     struct media *media = calloc(1, sizeof *media);
-    CHECK(media != NULL);
+    CHECK(media != nullptr);
     *media = *from;
     media->inodes = calloc(from->n_inodes, sizeof(struct media_inode *));
-    CHECK(media->inodes != NULL);
+    CHECK(media->inodes != nullptr);
     for (size_t i = 0; i < from->n_inodes; i++) {
-        media->inodes[i] = from->inodes[i] == NULL ? NULL : inode_clone(from->inodes[i]);
+        media->inodes[i] = from->inodes[i] == nullptr ? nullptr : inode_clone(from->inodes[i]);
     }
     media->records = copy_of(from->records, from->n_records * sizeof *from->records);
     media->records_capacity = from->n_records;
@@ -179,7 +179,7 @@ struct media *media_clone(const struct media *from)
 void media_close(struct media *media)
 {
     for (size_t i = 0; i < media->n_inodes; i++) {
-        if (media->inodes[i] != NULL) {
+        if (media->inodes[i] != nullptr) {
             inode_free(media->inodes[i]);
         }
     }
@@ -200,7 +200,7 @@ static void mark_names(const struct media *media, const struct media_names *name
 static void mark(const struct media *media, uint32_t number)
 {
     struct media_inode *inode = media->inodes[number];
-    CHECK(inode != NULL);
+    CHECK(inode != nullptr);
     if (inode->marked) {
         return;
     }
@@ -215,16 +215,16 @@ static void mark(const struct media *media, uint32_t number)
 void media_collect(struct media *media)
 {
     for (size_t i = 0; i < media->n_inodes; i++) {
-        if (media->inodes[i] != NULL) {
+        if (media->inodes[i] != nullptr) {
             media->inodes[i]->marked = false;
         }
     }
     mark(media, MEDIA_ROOT);
     for (size_t i = 0; i < media->n_inodes; i++) {
         struct media_inode *inode = media->inodes[i];
-        if (inode != NULL && !inode->marked && inode->opens == 0) {
+        if (inode != nullptr && !inode->marked && inode->opens == 0) {
             inode_free(inode);
-            media->inodes[i] = NULL;
+            media->inodes[i] = nullptr;
         }
     }
 }
@@ -238,8 +238,8 @@ static uint32_t step_into(const struct media *media, uint32_t directory, const c
     memcpy(name, part, len);
     name[len] = '\0';
     const struct media_inode *inode = media->inodes[directory];
-    const struct media_name *entry = inode->directory ? names_find(&inode->live_names, name) : NULL;
-    return entry == NULL ? MEDIA_NONE : entry->inode;
+    const struct media_name *entry = inode->directory ? names_find(&inode->live_names, name) : nullptr;
+    return entry == nullptr ? MEDIA_NONE : entry->inode;
 }
 
 static uint32_t walk(const struct media *media, const char *path, const char *end)
@@ -247,12 +247,12 @@ static uint32_t walk(const struct media *media, const char *path, const char *en
     uint32_t at = MEDIA_ROOT;
     while (path < end && at != MEDIA_NONE) {
         const char *slash = memchr(path, '/', (size_t)(end - path));
-        const char *part_end = slash == NULL ? end : slash;
+        const char *part_end = slash == nullptr ? end : slash;
         bool empty = part_end == path || (part_end == path + 1 && *path == '.');
         if (!empty) {
             at = step_into(media, at, path, (size_t)(part_end - path));
         }
-        path = slash == NULL ? end : slash + 1;
+        path = slash == nullptr ? end : slash + 1;
     }
     return at;
 }
@@ -265,8 +265,8 @@ uint32_t media_find(const struct media *media, const char *path)
 uint32_t media_parent(const struct media *media, const char *path, const char **name)
 {
     const char *slash = strrchr(path, '/');
-    *name = slash == NULL ? path : slash + 1;
-    uint32_t parent = slash == NULL ? MEDIA_ROOT : walk(media, path, slash);
+    *name = slash == nullptr ? path : slash + 1;
+    uint32_t parent = slash == nullptr ? MEDIA_ROOT : walk(media, path, slash);
     return parent != MEDIA_NONE && media->inodes[parent]->directory ? parent : MEDIA_NONE;
 }
 
@@ -293,7 +293,7 @@ void media_unlink(struct media *media, uint32_t parent, const char *name)
 {
     struct media_inode *inode = media->inodes[parent];
     const struct media_name *entry = names_find(&inode->live_names, name);
-    CHECK(entry != NULL);
+    CHECK(entry != nullptr);
     struct media_change *change = change_add(inode, MEDIA_UNLINK, entry->inode);
     copy_name(change->from, name);
     names_change(&inode->live_names, change);
@@ -308,7 +308,7 @@ static void forget_blocks(struct media_inode *inode)
 void media_rename(struct media *media, uint32_t from_parent, const char *from, uint32_t to_parent, const char *to)
 {
     const struct media_name *entry = names_find(&media->inodes[from_parent]->live_names, from);
-    CHECK(entry != NULL);
+    CHECK(entry != nullptr);
     uint32_t number = entry->inode;
     if (from_parent == to_parent) {
         struct media_change *change = change_add(media->inodes[from_parent], MEDIA_RENAME, number);
@@ -321,7 +321,7 @@ void media_rename(struct media *media, uint32_t from_parent, const char *from, u
         names_change(&media->inodes[to_parent]->live_names, change);
         media_unlink(media, from_parent, from);
     }
-    if (media->inodes[number]->blocks != NULL) {
+    if (media->inodes[number]->blocks != nullptr) {
         forget_blocks(media->inodes[number]);
     }
 }
@@ -330,7 +330,7 @@ bool media_name_unsynced(const struct media *media, uint32_t inode)
 {
     for (size_t i = 0; i < media->n_inodes; i++) {
         const struct media_inode *parent = media->inodes[i];
-        for (size_t j = 0; parent != NULL && j < parent->n_changes; j++) {
+        for (size_t j = 0; parent != nullptr && j < parent->n_changes; j++) {
             const struct media_inode *changed = media->inodes[parent->changes[j].inode];
             if (parent->changes[j].inode == inode || changed->directory) {
                 return true;
@@ -371,7 +371,7 @@ static void own_block(struct media_inode *inode, uint64_t block, uint64_t number
         size_t n = (inode->live.len + LIMIT_BLOCK_BYTES - 1) / LIMIT_BLOCK_BYTES;
         CHECK(block < n);
         inode->blocks = realloc(inode->blocks, n * sizeof *inode->blocks);
-        CHECK(inode->blocks != NULL);
+        CHECK(inode->blocks != nullptr);
         memset(inode->blocks + inode->n_blocks, 0, (n - inode->n_blocks) * sizeof *inode->blocks);
         inode->n_blocks = n;
     }
@@ -428,7 +428,7 @@ uint64_t media_used(const struct media *media)
 {
     uint64_t used = 0;
     for (size_t i = 0; i < media->n_inodes; i++) {
-        used += media->inodes[i] == NULL ? 0 : media->inodes[i]->live.len;
+        used += media->inodes[i] == nullptr ? 0 : media->inodes[i]->live.len;
     }
     return used;
 }
@@ -504,7 +504,7 @@ static struct torn tear(unsigned sector_bytes, struct buffer *first, struct buff
         uint64_t from = sector * sector_bytes > offset ? sector * sector_bytes : offset;
         uint64_t to = (sector + 1) * sector_bytes < offset + len ? (sector + 1) * sector_bytes : offset + len;
         put_bytes(first, from, bytes + (from - offset), (size_t)(to - from));
-        if (second != NULL) {
+        if (second != nullptr) {
             put_bytes(second, from, bytes + (from - offset), (size_t)(to - from));
         }
     }
@@ -555,11 +555,11 @@ enum sim_block media_block(const struct media *media, uint32_t number, uint64_t 
         return SIM_BLOCK_UNCERTAIN;
     }
     uint32_t *whole = calloc(media->n_records + 1, sizeof *whole); /* blocks of each write that are still there */
-    CHECK(whole != NULL);
+    CHECK(whole != nullptr);
     enum sim_block result = SIM_BLOCK_UNCERTAIN;
     for (size_t i = 0; i < media->n_inodes; i++) {
         const struct media_inode *other = media->inodes[i];
-        for (size_t b = 0; other != NULL && b < other->n_blocks; b++) {
+        for (size_t b = 0; other != nullptr && b < other->n_blocks; b++) {
             uint64_t record = other->blocks[b];
             if (record == 0 || record == BLOCK_SYNCHRONOUS || ++whole[record] != media->records[record - 1].n_blocks) {
                 continue;
@@ -579,7 +579,7 @@ void media_settle(struct media *media)
 {
     media->floor = media->n_records;
     for (size_t i = 0; i < media->n_inodes; i++) {
-        if (media->inodes[i] != NULL) {
+        if (media->inodes[i] != nullptr) {
             media->inodes[i]->opens = 0;
         }
     }
@@ -590,7 +590,7 @@ static void lose_content(struct media *media, struct media_inode *inode, struct 
 {
     for (size_t i = 0; i < inode->n_writes; i++) {
         const struct media_write *write = &inode->writes[i];
-        count_torn(tear(media->sector_bytes, &inode->durable, NULL, write->offset, write->bytes, write->len, rng),
+        count_torn(tear(media->sector_bytes, &inode->durable, nullptr, write->offset, write->bytes, write->len, rng),
                    losses);
         uint64_t end = write->offset + write->len;
         if (end > inode->durable.len && rng_chance(rng, 250)) { /* the size was kept, the content wasn't */
@@ -611,7 +611,7 @@ void media_power_loss(struct media *media, struct rng *rng, struct media_losses 
     unsigned kept_per_mille = (unsigned)(rng_below(rng, 3) * 500);
     for (size_t i = 0; i < media->n_inodes; i++) {
         struct media_inode *inode = media->inodes[i];
-        if (inode == NULL) {
+        if (inode == nullptr) {
             continue;
         }
         for (size_t j = 0; j < inode->n_changes; j++) {
@@ -642,7 +642,7 @@ static bool inode_equal(const struct media *a, uint32_t in_a, const struct media
     }
     for (size_t i = 0; i < x->live_names.n; i++) {
         const struct media_name *other = names_find(&y->live_names, x->live_names.names[i].name);
-        if (other == NULL || !inode_equal(a, x->live_names.names[i].inode, b, other->inode)) {
+        if (other == nullptr || !inode_equal(a, x->live_names.names[i].inode, b, other->inode)) {
             return false;
         }
     }

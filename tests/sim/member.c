@@ -26,7 +26,7 @@ static int64_t log_wall_ms(void *data)
 static void check_accusation(const struct member *member, const char *line, size_t len)
 {
     static const char accusation[] = "rolled back";
-    if (memmem(line, len, accusation, sizeof accusation - 1) != NULL) {
+    if (memmem(line, len, accusation, sizeof accusation - 1) != nullptr) {
         sim_fail(&member->cluster->world, "%s makes a false accusation: %.*s", member->node->name, (int)len, line);
     }
 }
@@ -83,14 +83,14 @@ static void replica_fatal(void *arg, enum replica_exit code, const char *sentenc
     if (member->wiped && code == REPLICA_EXIT_DATA) {
         member->refused = true;
     }
-    member->told_removed = strstr(sentence, REPLICA_REMOVED_SENTENCE) != NULL;
+    member->told_removed = strstr(sentence, REPLICA_REMOVED_SENTENCE) != nullptr;
     member_complain(member, sentence);
 }
 
 static void replica_changed(void *arg)
 {
     struct member *member = arg;
-    if (member->node->doomed || member->replica == NULL) {
+    if (member->node->doomed || member->replica == nullptr) {
         return;
     }
     struct replica_status status;
@@ -173,7 +173,7 @@ void member_storage_options(struct member *member, struct storage_options *optio
 static bool has_joined(const struct member *member)
 {
     const struct storage_identity *identity = storage_identity(member->storage);
-    return identity != NULL && identity->initialised && !slice_is_present(identity->founders);
+    return identity != nullptr && identity->initialised && !slice_is_present(identity->founders);
 }
 
 enum error member_start_replica(struct member *member, struct error_text *text)
@@ -194,7 +194,7 @@ enum error member_start_replica(struct member *member, struct error_text *text)
         .advertise_http = http,
         .cluster_key = cluster->has_cluster_key
                            ? (struct slice){.base = cluster->cluster_key, .len = sizeof cluster->cluster_key}
-                           : (struct slice){.base = NULL, .len = 0},
+                           : (struct slice){.base = nullptr, .len = 0},
         .election_timeout_ms = 300,
         .heartbeat_ms = 50,
         .commit_timeout_ms = COMMIT_LIMIT_MS,
@@ -261,7 +261,7 @@ static void check_stored(struct member *member)
 {
     const struct storage_identity *identity = storage_identity(member->storage);
     struct storage_loaded loaded;
-    if (identity == NULL || !identity->initialised) {
+    if (identity == nullptr || !identity->initialised) {
         return;
     }
     storage_loaded(member->storage, &loaded);
@@ -278,7 +278,7 @@ void member_start(struct member *member)
     struct error_text text = {.text = ""};
     CHECK(member->state == MEMBER_DOWN);
     sim_cancel(&cluster->world, member->restart);
-    member->restart = NULL;
+    member->restart = nullptr;
     sim_node_power_on(member->node);
     member->node->build = member->build;
     sim_node_start(member->node);
@@ -302,7 +302,7 @@ void member_start(struct member *member)
         error = member->joins ? comer_start(member, &text) : member_start_replica(member, &text);
     }
     if (error != ERROR_NONE) {
-        member->told_removed = strstr(text.text, REPLICA_REMOVED_SENTENCE) != NULL;
+        member->told_removed = strstr(text.text, REPLICA_REMOVED_SENTENCE) != nullptr;
         member->removed = member->removed || (member->told_removed && member->may_leave);
         member_complain(member, text.text[0] == '\0' ? error_describe(error) : text.text);
     }
@@ -318,7 +318,7 @@ static void note_stored(struct member *member)
 {
     if (member->node->doomed) {
         member->stored = 0;
-    } else if (member->replica != NULL) {
+    } else if (member->replica != nullptr) {
         member->stored = replica_stored(member->replica);
     }
 }
@@ -336,7 +336,7 @@ static void flip_before_start(struct member *member)
 static void restart_now(void *arg)
 {
     struct member *member = arg;
-    member->restart = NULL;
+    member->restart = nullptr;
     if (member->state == MEMBER_DOWN) {
         if (!member->cluster->calm && member->node->boots > 0) {
             flip_before_start(member);
@@ -347,8 +347,8 @@ static void restart_now(void *arg)
 
 void member_restart_in(struct member *member, uint64_t ns)
 {
-    if (member->restart == NULL) {
-        member->restart = sim_schedule(&member->cluster->world, NULL, ns, SIM_SCENARIO, restart_now, member);
+    if (member->restart == nullptr) {
+        member->restart = sim_schedule(&member->cluster->world, nullptr, ns, SIM_SCENARIO, restart_now, member);
     }
 }
 
@@ -363,15 +363,15 @@ void member_kill(struct member *member, enum sim_death death)
     }
     note_stored(member);
     sim_node_kill_begin(member->node, death);
-    if (member->replica != NULL) {
+    if (member->replica != nullptr) {
         replica_crash(member->replica);
     }
-    if (member->storage != NULL) {
+    if (member->storage != nullptr) {
         storage_crash(member->storage);
     }
     sim_node_kill_end(member->node);
-    member->replica = NULL;
-    member->storage = NULL;
+    member->replica = nullptr;
+    member->storage = nullptr;
     member->leads = false;
     cluster->counts.removals += member->removed;
     member->state = member->removed ? MEMBER_SPARE : member->refused ? MEMBER_LOST : MEMBER_DOWN;
@@ -389,21 +389,21 @@ void member_kill(struct member *member, enum sim_death death)
 static void storage_is_closed(void *arg)
 {
     struct member *member = arg;
-    member->storage = NULL;
+    member->storage = nullptr;
     member->storage_closed = true;
 }
 
 static void replica_is_closed(void *arg)
 {
     struct member *member = arg;
-    member->replica = NULL;
+    member->replica = nullptr;
     member->replica_closed = true;
     storage_close(member->storage, true, storage_is_closed, member);
 }
 
 void member_stop(struct member *member)
 {
-    if (member->state != MEMBER_UP || member->node->doomed || member->replica == NULL) {
+    if (member->state != MEMBER_UP || member->node->doomed || member->replica == nullptr) {
         return;
     }
     say(member, "is asked to stop", "");
@@ -458,7 +458,7 @@ void member_look_after(struct member *member)
         member_restart_in(member, rng_between(&cluster->rng, 20, 2000) * SIM_MS);
         return;
     }
-    if (member->storage != NULL && member->state == MEMBER_UP && !cluster->reborn) {
+    if (member->storage != nullptr && member->state == MEMBER_UP && !cluster->reborn) {
         count_snapshot(member);
     }
     if (member->told_ns != 0 && now - member->told_ns > NOTICE_NS && member->node->busy_until < now) {
@@ -468,7 +468,7 @@ void member_look_after(struct member *member)
 
 bool member_takes_orders(const struct member *member)
 {
-    return member->state == MEMBER_UP && !member->node->doomed && member->replica != NULL;
+    return member->state == MEMBER_UP && !member->node->doomed && member->replica != nullptr;
 }
 
 void member_order(struct member *member, struct operation *operation)
@@ -496,5 +496,5 @@ struct member *cluster_leader(struct cluster *cluster)
             return &cluster->members[i];
         }
     }
-    return NULL;
+    return nullptr;
 }

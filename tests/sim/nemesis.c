@@ -14,15 +14,15 @@ static void say(const struct cluster *cluster, const char *what, const struct me
 {
     if (cluster->options->verbose) {
         (void)fprintf(stderr, "%12.6f nemesis: %s %s\n", (double)cluster->world.now_ns / 1e9, what,
-                      member == NULL ? "" : member->node->name);
+                      member == nullptr ? "" : member->node->name);
     }
-    fault_tell(&cluster->faults, cluster->world.now_ns, what, member == NULL ? "" : member->node->name);
+    fault_tell(&cluster->faults, cluster->world.now_ns, what, member == nullptr ? "" : member->node->name);
 }
 
 static struct member *any_member(struct cluster *cluster)
 {
     struct member *leader = cluster_leader(cluster);
-    if (leader != NULL && rng_chance(&cluster->rng, 300)) {
+    if (leader != nullptr && rng_chance(&cluster->rng, 300)) {
         return leader;
     }
     struct member *member = &cluster->members[rng_below(&cluster->rng, MEMBERS)];
@@ -98,7 +98,7 @@ static void fill_disk(struct cluster *cluster, struct member *member)
     say(cluster, "fills the disk of", member);
     audit_allow_capacity(cluster->audit);
     cluster->counts.full_disks++;
-    (void)sim_schedule(&cluster->world, NULL, lasts, SIM_SCENARIO, disk_is_emptied, member);
+    (void)sim_schedule(&cluster->world, nullptr, lasts, SIM_SCENARIO, disk_is_emptied, member);
 }
 
 /* ---- slow disks ---- */
@@ -118,7 +118,7 @@ static void slow_disk(struct cluster *cluster, struct member *member)
     sim_disk_set_sync_delay(member->node->disk, rng_between(&cluster->rng, 50, 1000) * SIM_MS);
     say(cluster, "slows the disk of", member);
     cluster->counts.slow_disks++;
-    (void)sim_schedule(&cluster->world, NULL, lasts, SIM_SCENARIO, disk_recovers, member);
+    (void)sim_schedule(&cluster->world, nullptr, lasts, SIM_SCENARIO, disk_recovers, member);
 }
 
 /* ---- the network ---- */
@@ -129,19 +129,19 @@ static void mend_network(void *arg)
     if (cluster->world.now_ns < cluster->isolation_end_ns) {
         return; /* the timer of an earlier partition; `mend` is not due before that end */
     }
-    cluster->mend = NULL;
-    say(cluster, "mends the network", NULL);
+    cluster->mend = nullptr;
+    say(cluster, "mends the network", nullptr);
     sim_network_heal(&cluster->world);
 }
 
 /* Heals the whole network after `ns`, unless a later healing is already scheduled. */
 static void mend_in(struct cluster *cluster, uint64_t ns)
 {
-    if (cluster->mend != NULL && cluster->mend->at_ns >= cluster->world.now_ns + ns) {
+    if (cluster->mend != nullptr && cluster->mend->at_ns >= cluster->world.now_ns + ns) {
         return;
     }
     sim_cancel(&cluster->world, cluster->mend);
-    cluster->mend = sim_schedule(&cluster->world, NULL, ns, SIM_SCENARIO, mend_network, cluster);
+    cluster->mend = sim_schedule(&cluster->world, nullptr, ns, SIM_SCENARIO, mend_network, cluster);
 }
 
 static void partition(struct cluster *cluster)
@@ -164,7 +164,7 @@ static void partition(struct cluster *cluster)
     say(cluster, one_line ? "parts a line of" : "parts", &cluster->members[alone]);
     cluster->counts.partitions++;
     cluster->counts.partitions_one_way += out != in;
-    (void)sim_schedule(&cluster->world, NULL, rng_between(&cluster->rng, 50, 6000) * SIM_MS, SIM_SCENARIO, mend_network,
+    (void)sim_schedule(&cluster->world, nullptr, rng_between(&cluster->rng, 50, 6000) * SIM_MS, SIM_SCENARIO, mend_network,
                        cluster);
 }
 
@@ -182,7 +182,7 @@ static void split(struct cluster *cluster)
             }
         }
     }
-    say(cluster, one_way ? "splits one way" : "splits", NULL);
+    say(cluster, one_way ? "splits one way" : "splits", nullptr);
     cluster->counts.splits++;
     cluster->counts.partitions_one_way += one_way;
     mend_in(cluster, rng_between(&cluster->rng, 50, 6000) * SIM_MS);
@@ -228,7 +228,7 @@ static void slow_line(struct cluster *cluster)
 
 static void cut(struct cluster *cluster)
 {
-    say(cluster, "cuts connections", NULL);
+    say(cluster, "cuts connections", nullptr);
     for (uint64_t n = rng_between(&cluster->rng, 1, 3); n > 0; n--) {
         enum sim_cut how = (enum sim_cut)rng_below(&cluster->rng, 3);
         cluster->counts.half_open += sim_network_cut(&cluster->world, how) && how == SIM_CUT_SILENT;
@@ -255,18 +255,18 @@ static void lie_in_wait(void *arg)
     struct member *comer = arg;
     struct cluster *cluster = comer->cluster;
     const struct member *leader = cluster_leader(cluster);
-    if (cluster->mend == NULL || comer->state != MEMBER_UP) {
+    if (cluster->mend == nullptr || comer->state != MEMBER_UP) {
         return; /* the line has healed, or the node is down */
     }
-    if (leader == NULL || !has_role(comer, comer->struck_early ? "standby" : "voter", leader)) {
-        (void)sim_schedule(&cluster->world, NULL, 2 * SIM_MS, SIM_SCENARIO, lie_in_wait, comer);
+    if (leader == nullptr || !has_role(comer, comer->struck_early ? "standby" : "voter", leader)) {
+        (void)sim_schedule(&cluster->world, nullptr, 2 * SIM_MS, SIM_SCENARIO, lie_in_wait, comer);
         return;
     }
     cluster->ambush = true;
     sim_cancel(&cluster->world, cluster->strike);
     uint64_t ns =
         comer->struck_early ? comer->told_late_ns * 3 / 2 : 5 * SIM_MS; /* the first entries are on their way */
-    cluster->strike = sim_schedule(&cluster->world, NULL, ns, SIM_SCENARIO, strike, cluster);
+    cluster->strike = sim_schedule(&cluster->world, nullptr, ns, SIM_SCENARIO, strike, cluster);
 }
 
 /* Delays the leader's messages to the joining node. The leader, or every member, then crashes either before the node
@@ -275,7 +275,7 @@ void nemesis_greet(struct member *comer)
 {
     struct cluster *cluster = comer->cluster;
     const struct member *leader = cluster_leader(cluster);
-    if (cluster->calm || leader == NULL) {
+    if (cluster->calm || leader == nullptr) {
         return;
     }
     if (fault_begin_start(&cluster->faults, comer->node->index) && rng_chance(&cluster->rng, 500)) {
@@ -326,7 +326,7 @@ static void depose(struct cluster *cluster, struct member *leader)
     sim_node_pause(leader->node, ns);
     isolate(cluster, leader, ns + SIM_S);
     for (unsigned i = 0; i < DEPOSED_ACQUIRES; i++) {
-        (void)sim_schedule(&cluster->world, NULL, ns - SIM_MS + 2 * SIM_MS * i, SIM_SCENARIO, ask_deposed, leader);
+        (void)sim_schedule(&cluster->world, nullptr, ns - SIM_MS + 2 * SIM_MS * i, SIM_SCENARIO, ask_deposed, leader);
     }
     say(cluster, "pauses and isolates", leader);
     cluster->counts.pauses++;
@@ -336,7 +336,7 @@ static void reelect(void *arg)
 {
     struct member *member = arg;
     struct member *leader = cluster_leader(member->cluster);
-    if (leader != NULL && !member->cluster->calm) {
+    if (leader != nullptr && !member->cluster->calm) {
         transfer_leadership(member->cluster, leader, member);
     }
 }
@@ -355,8 +355,8 @@ static void outlast_term(struct cluster *cluster, const struct member *follower,
     sim_network_slow(&cluster->world, follower->node->index, leader->node->index, delay_ns, 0);
     scripts_ask(cluster);
     scripts_ask(cluster);
-    transfer_leadership(cluster, leader, NULL);
-    (void)sim_schedule(&cluster->world, NULL, delay_ns * 2 / 3, SIM_SCENARIO, reelect, leader);
+    transfer_leadership(cluster, leader, nullptr);
+    (void)sim_schedule(&cluster->world, nullptr, delay_ns * 2 / 3, SIM_SCENARIO, reelect, leader);
     mend_in(cluster, delay_ns);
     say(cluster, "delays beyond the leader's term what comes from", follower);
 }
@@ -388,7 +388,7 @@ static void strike_once(struct cluster *cluster)
     struct member *member = any_member(cluster);
     uint64_t die = rng_below(&cluster->rng, 1000);
     struct member *leader = cluster_leader(cluster);
-    if (cluster->ambush && leader != NULL) {
+    if (cluster->ambush && leader != nullptr) {
         cluster->ambush = false;
         if (rng_chance(&cluster->rng, 700)) {
             crash(cluster, leader, draw_death(cluster));
@@ -401,7 +401,7 @@ static void strike_once(struct cluster *cluster)
         crash(cluster, member, draw_death(cluster));
     } else if (die < 210) {
         crash_all(cluster);
-    } else if (die < 240 && leader != NULL) {
+    } else if (die < 240 && leader != nullptr) {
         depose(cluster, leader);
     } else if (die < 420) {
         arm(cluster, member);
@@ -415,7 +415,7 @@ static void strike_once(struct cluster *cluster)
         slow_disk(cluster, member);
     } else if (die < 720) {
         cut(cluster);
-    } else if (die < 735 && leader != NULL && member != leader && can_outlast_term(cluster)) {
+    } else if (die < 735 && leader != nullptr && member != leader && can_outlast_term(cluster)) {
         outlast_term(cluster, member, leader);
     } else if (die < 770) {
         slow_line(cluster);
@@ -424,7 +424,7 @@ static void strike_once(struct cluster *cluster)
     } else if (die < 910) {
         stand_still(cluster, member);
     } else if (die < 940) {
-        say(cluster, "garbles a piece", NULL);
+        say(cluster, "garbles a piece", nullptr);
         sim_network_garble(&cluster->world);
         cluster->counts.garbled++;
     } else if (die < 970) {
@@ -433,7 +433,7 @@ static void strike_once(struct cluster *cluster)
     } else if (die < 985) {
         say(cluster, "asks for another leader at", member);
         const struct member *to = &cluster->members[rng_below(&cluster->rng, MEMBERS)];
-        transfer_leadership(cluster, member, rng_chance(&cluster->rng, 500) ? NULL : to);
+        transfer_leadership(cluster, member, rng_chance(&cluster->rng, 500) ? nullptr : to);
     } else {
         wipe(cluster, member);
     }
@@ -445,10 +445,10 @@ static void strike(void *arg)
     struct cluster *cluster = arg;
     bool wanted = fault_begin_strike(&cluster->faults);
     uint64_t pause_ns = rng_between(&cluster->rng, 20, cluster->strike_ms) * SIM_MS;
-    cluster->strike = sim_schedule(&cluster->world, NULL, pause_ns, SIM_SCENARIO, strike, cluster);
+    cluster->strike = sim_schedule(&cluster->world, nullptr, pause_ns, SIM_SCENARIO, strike, cluster);
     if (!cluster->options->is_rolling) {
         uint64_t lead_ns = rng_below(&cluster->rng, SCRIPTS_LEAD_NS);
-        (void)sim_schedule(&cluster->world, NULL, pause_ns - lead_ns, SIM_SCENARIO, scripts_ask, cluster);
+        (void)sim_schedule(&cluster->world, nullptr, pause_ns - lead_ns, SIM_SCENARIO, scripts_ask, cluster);
     }
     if (wanted) {
         strike_once(cluster);
@@ -463,7 +463,7 @@ void nemesis_outage(struct cluster *cluster, uint64_t ns)
     cluster->calm = false;
     cluster->outage_end_ns = cluster->world.now_ns + ns;
     cluster->isolation_end_ns = die == 1 ? cluster->outage_end_ns : 0;
-    say(cluster, die == 0 ? "stops all for long" : die == 1 ? "isolates all" : "stops all but the leader", NULL);
+    say(cluster, die == 0 ? "stops all for long" : die == 1 ? "isolates all" : "stops all but the leader", nullptr);
     for (unsigned i = 0; i < MEMBERS; i++) {
         struct member *member = &cluster->members[i];
         if (die == 1) {
@@ -490,7 +490,7 @@ void nemesis_begin(struct cluster *cluster)
 {
     cluster->calm = false;
     cluster->world.pool_most_ns = SIM_S; /* a snapshot under way may outlast a leader */
-    cluster->strike = sim_schedule(&cluster->world, NULL, rng_between(&cluster->plan, 20, cluster->strike_ms) * SIM_MS,
+    cluster->strike = sim_schedule(&cluster->world, nullptr, rng_between(&cluster->plan, 20, cluster->strike_ms) * SIM_MS,
                                    SIM_SCENARIO, strike, cluster);
 }
 
@@ -498,9 +498,9 @@ void nemesis_end(struct cluster *cluster)
 {
     cluster->calm = true;
     cluster->world.pool_most_ns = SIM_POOL_NS;
-    say(cluster, "rests", NULL);
+    say(cluster, "rests", nullptr);
     sim_cancel(&cluster->world, cluster->strike);
-    cluster->strike = NULL;
+    cluster->strike = nullptr;
     cluster->ambush = false;
     sim_cancel(&cluster->world, cluster->mend);
     mend_network(cluster);
@@ -514,7 +514,7 @@ void nemesis_end(struct cluster *cluster)
         sim_node_resume(member->node);
         if (member->state == MEMBER_DOWN) {
             sim_cancel(&cluster->world, member->restart);
-            member->restart = NULL;
+            member->restart = nullptr;
             member_restart_in(member, 0);
         }
     }

@@ -87,7 +87,7 @@ static void backup_encoded(struct work *work)
 static void backup_ready(struct replica_image *image, struct lock_table_snapshot *snapshot)
 {
     struct rebirth *rebirth = image->data;
-    if (snapshot != NULL) {
+    if (snapshot != nullptr) {
         rebirth->snapshot = snapshot;
         rebirth->work = (struct work){.run = backup_encode, .done = backup_encoded, .data = rebirth};
         loop_work(&rebirth->first->node->loop, &rebirth->work);
@@ -116,7 +116,7 @@ static bool backup_take(struct rebirth *rebirth)
 {
     struct cluster *cluster = rebirth->cluster;
     rebirth->first = &cluster->members[rng_below(&cluster->rng, MEMBERS)];
-    if (!member_takes_orders(rebirth->first) || replica_table(rebirth->first->replica) == NULL) {
+    if (!member_takes_orders(rebirth->first) || replica_table(rebirth->first->replica) == nullptr) {
         return false;
     }
     rebirth->image = (struct replica_image){.ready = backup_ready, .recall = backup_recall, .data = rebirth};
@@ -132,7 +132,7 @@ static void tokens_look(struct rebirth *rebirth)
     for (unsigned i = 0; i < MEMBERS; i++) {
         const struct member *member = &rebirth->cluster->members[i];
         struct lock_table_counts counts;
-        if (member->replica != NULL && replica_table(member->replica) != NULL) {
+        if (member->replica != nullptr && replica_table(member->replica) != nullptr) {
             lock_table_count(replica_table(member->replica), &counts);
             rebirth->last_token =
                 counts.next_token - 1 > rebirth->last_token ? counts.next_token - 1 : rebirth->last_token;
@@ -155,12 +155,12 @@ static void end_all(struct rebirth *rebirth)
             member_kill(member, rng_chance(&cluster->rng, 500) ? SIM_KILLED : SIM_POWER_LOSS);
         }
         sim_cancel(&cluster->world, member->restart);
-        member->restart = NULL;
+        member->restart = nullptr;
         if (member->state == MEMBER_LOST) { /* cancels a rejoin that comer_in has scheduled */
             member->state = MEMBER_DOWN;
         }
     }
-    cluster->leaver = NULL;
+    cluster->leaver = nullptr;
     cluster->reborn = true;
     cluster->n_founders = 1;
 }
@@ -176,7 +176,7 @@ struct last { /* the last entry of a log */
 static bool disk_look(struct member *member, struct lock_table *table, struct last *last)
 {
     struct storage_options options;
-    struct storage *storage = NULL;
+    struct storage *storage = nullptr;
     struct storage_loaded loaded;
     struct error_text text = {.text = ""};
     sim_node_power_on(member->node);
@@ -184,18 +184,18 @@ static bool disk_look(struct member *member, struct lock_table *table, struct la
     member_storage_options(member, &options);
     options.only_look = true;
     enum error error = storage_open(&options, &storage, &text);
-    bool has_state = error == ERROR_NONE && storage_identity(storage) != NULL && storage_identity(storage)->initialised;
+    bool has_state = error == ERROR_NONE && storage_identity(storage) != nullptr && storage_identity(storage)->initialised;
     if (has_state) {
         storage_loaded(storage, &loaded);
         has_state = loaded.n_entries > 0 || loaded.snapshot.index > 0;
         last->index = log_end(&loaded);
         last->term = loaded.n_entries > 0 ? loaded.entries[loaded.n_entries - 1].term : loaded.snapshot.term;
     }
-    if (has_state && table != NULL) {
+    if (has_state && table != nullptr) {
         error = offline_load(storage, table, &text);
     }
     sim_node_kill_begin(member->node, SIM_KILLED);
-    if (storage != NULL) {
+    if (storage != nullptr) {
         storage_crash(storage);
     }
     sim_node_kill_end(member->node);
@@ -212,11 +212,11 @@ static bool recover(struct rebirth *rebirth)
     unsigned left = (roster_size(cluster) - 1) / 2;
     unsigned begin = (unsigned)rng_below(&cluster->rng, MEMBERS);
     struct last best = {0};
-    rebirth->first = NULL;
+    rebirth->first = nullptr;
     for (unsigned i = 0; i < MEMBERS && left > 0; i++) {
         struct member *member = &cluster->members[(begin + i) % MEMBERS];
         struct last last = {0};
-        if (!member_is_counted(member) || !disk_look(member, NULL, &last)) {
+        if (!member_is_counted(member) || !disk_look(member, nullptr, &last)) {
             continue;
         }
         left--;
@@ -225,7 +225,7 @@ static bool recover(struct rebirth *rebirth)
             rebirth->first = member;
         }
     }
-    return rebirth->first != NULL && disk_look(rebirth->first, rebirth->table, &best);
+    return rebirth->first != nullptr && disk_look(rebirth->first, rebirth->table, &best);
 }
 
 static bool restore(struct rebirth *rebirth)
@@ -282,7 +282,7 @@ static void found(struct rebirth *rebirth)
     struct member *first = rebirth->first;
     struct cluster *cluster = rebirth->cluster;
     struct storage_options options;
-    struct storage *storage = NULL;
+    struct storage *storage = nullptr;
     struct lock_table_counts counts;
     struct error_text text = {.text = ""};
     member_lose_disk(first);
@@ -391,9 +391,9 @@ static struct asked acquire(struct rebirth *rebirth)
 static void check_held(struct rebirth *rebirth, const struct member *member)
 {
     struct cluster *cluster = rebirth->cluster;
-    struct lock_table *table = member_takes_orders(member) ? replica_table(member->replica) : NULL;
+    struct lock_table *table = member_takes_orders(member) ? replica_table(member->replica) : nullptr;
     struct lock_table_counts counts;
-    if (table == NULL || cluster->world.failed) {
+    if (table == nullptr || cluster->world.failed) {
         return;
     }
     lock_table_count(table, &counts);
@@ -490,7 +490,7 @@ static void live_on(struct rebirth *rebirth, unsigned size)
               &(struct command){.kind = COMMAND_DELETE_FREEZE, .delete_freeze = {.scope = slice_of(EVERYTHING)}});
     check_tokens(rebirth, 3);
     struct member *leader = cluster_leader(cluster);
-    if (leader != NULL && !cluster->world.failed) {
+    if (leader != nullptr && !cluster->world.failed) {
         member_kill(leader, SIM_POWER_LOSS);
         member_restart_in(leader, rng_between(&cluster->rng, 5, 3000) * SIM_MS);
     }

@@ -13,7 +13,7 @@ static void request_link(struct request *request)
 {
     struct member *member = request->member;
     request->next = member->requests;
-    if (member->requests != NULL) {
+    if (member->requests != nullptr) {
         member->requests->previous = request;
     }
     member->requests = request;
@@ -21,16 +21,16 @@ static void request_link(struct request *request)
 
 static void request_free(struct request *request)
 {
-    if (request->previous != NULL) {
+    if (request->previous != nullptr) {
         request->previous->next = request->next;
     } else {
         request->member->requests = request->next;
     }
-    if (request->next != NULL) {
+    if (request->next != nullptr) {
         request->next->previous = request->previous;
     }
-    if (request->client != NULL) {
-        request->client->request = NULL;
+    if (request->client != nullptr) {
+        request->client->request = nullptr;
     }
     sending_drop(request->sending);
     free(request);
@@ -55,7 +55,7 @@ static void count_wait(const struct request *request)
     struct cluster *cluster = request->member->cluster;
     struct counts *counts = &cluster->counts;
     bool applied = request->status == OPERATION_APPLIED;
-    if (request->sending == NULL || request->sending->wait_ms == 0 || !request->submitted) {
+    if (request->sending == nullptr || request->sending->wait_ms == 0 || !request->submitted) {
         return;
     }
     counts->waits++;
@@ -89,13 +89,13 @@ static void count_wait(const struct request *request)
 static void tell_audit(const struct request *request)
 {
     struct audit *audit = request->member->cluster->audit;
-    if (request->sending == NULL) {
+    if (request->sending == nullptr) {
         return;
     }
     if (request->status == OPERATION_APPLIED) {
         const struct audit_answer answer = {.ask = request->ask,
                                             .times = request->times,
-                                            .heard = request->client != NULL || request->script_waits,
+                                            .heard = request->client != nullptr || request->script_waits,
                                             .outcome = &request->outcome,
                                             .fingerprint = request->fingerprint};
         audit_answered(audit, &answer);
@@ -115,12 +115,12 @@ static void request_finish(void *arg)
     cluster->counts.applied_late += request->is_delayed && request->status == OPERATION_APPLIED;
     count_wait(request);
     tell_audit(request);
-    if (request->status == OPERATION_APPLIED && request->sending != NULL) {
+    if (request->status == OPERATION_APPLIED && request->sending != nullptr) {
         workload_learn(cluster, request->sending, &request->outcome);
     }
-    request->client = NULL;
-    if (client != NULL) {
-        client->request = NULL;
+    request->client = nullptr;
+    if (client != nullptr) {
+        client->request = nullptr;
         client->answered(client, request->status, &request->outcome);
     }
     request_free(request);
@@ -135,11 +135,11 @@ static void copy_outcome(struct request *request, const struct outcome *outcome)
         request->results[i] = outcome->results[i];
     }
     request->outcome.results = request->results;
-    request->outcome.holders = NULL;
-    request->outcome.runs = NULL;
-    request->outcome.timetable = NULL;
-    request->outcome.firing = NULL;
-    request->outcome.notes.conflicts = NULL;
+    request->outcome.holders = nullptr;
+    request->outcome.runs = nullptr;
+    request->outcome.timetable = nullptr;
+    request->outcome.firing = nullptr;
+    request->outcome.notes.conflicts = nullptr;
 }
 
 static void request_answer(struct request *request, enum operation_status status, const struct outcome *outcome)
@@ -151,10 +151,10 @@ static void request_answer(struct request *request, enum operation_status status
     request->answered = true;
     request->answered_ns = cluster->world.now_ns;
     request->status = status;
-    if (outcome != NULL && status == OPERATION_APPLIED) {
+    if (outcome != nullptr && status == OPERATION_APPLIED) {
         copy_outcome(request, outcome);
     }
-    (void)sim_schedule(&cluster->world, NULL, rng_below(&cluster->rng, 500 * SIM_US), SIM_SCENARIO, request_finish,
+    (void)sim_schedule(&cluster->world, nullptr, rng_below(&cluster->rng, 500 * SIM_US), SIM_SCENARIO, request_finish,
                        request);
 }
 
@@ -162,7 +162,7 @@ static void operation_done(struct operation *operation, enum operation_status st
 {
     const struct request *request = operation->data;
     sim_trace(&request->member->cluster->world, 0x0d0e + (uint64_t)status);
-    if (status == OPERATION_APPLIED && request->probe != NULL) {
+    if (status == OPERATION_APPLIED && request->probe != nullptr) {
         *request->probe = true;
     }
     if (request->sending->is_script) {
@@ -177,11 +177,11 @@ static void read_done(struct replica_read *read, enum operation_status status)
     struct member *member = request->member;
     if (status == OPERATION_APPLIED && !member->node->doomed) {
         audit_read(member->cluster->audit, member->node->name, request->floor, replica_table(member->replica));
-        if (request->probe != NULL) {
+        if (request->probe != nullptr) {
             *request->probe = true;
         }
     }
-    request_answer(request, status, NULL);
+    request_answer(request, status, nullptr);
 }
 
 static void request_arrives(void *arg)
@@ -191,9 +191,9 @@ static void request_arrives(void *arg)
     request->submitted = true;
     request->submitted_ns = member->cluster->world.now_ns;
     bool is_dropped = request->is_delayed && member->cluster->quiet; /* the final checks need a state at rest */
-    if (member->state != MEMBER_UP || member->replica == NULL || is_dropped) {
-        request_answer(request, OPERATION_NO_LEADER, NULL); /* the member no longer accepts requests */
-    } else if (request->sending == NULL) {
+    if (member->state != MEMBER_UP || member->replica == nullptr || is_dropped) {
+        request_answer(request, OPERATION_NO_LEADER, nullptr); /* the member no longer accepts requests */
+    } else if (request->sending == nullptr) {
         request->read.done = read_done;
         request->read.data = request;
         replica_read(member->replica, &request->read);
@@ -211,7 +211,7 @@ static struct request *request_new(struct member *member)
 {
     struct cluster *cluster = member->cluster;
     struct request *request = calloc(1, sizeof *request);
-    CHECK(request != NULL);
+    CHECK(request != nullptr);
     request->member = member;
     request->floor = audit_floor(cluster->audit);
     request->times.this_ns = cluster->world.now_ns;
@@ -241,7 +241,7 @@ void request_send(struct member *member, struct client *client, struct sending *
     request->client = client;
     request->times.first_ns = client->first_ns;
     client->request = request;
-    if (sending != NULL) {
+    if (sending != nullptr) {
         request_set_write(request, sending_use(sending));
     }
     request_leave(request, delay_ns);
@@ -252,8 +252,8 @@ void request_cancel(struct request *request)
 {
     struct member *member = request->member;
     struct client *client = request->client;
-    request->client = NULL;
-    client->request = NULL;
+    request->client = nullptr;
+    client->request = nullptr;
     if (request->submitted && !request->answered && member_takes_orders(member)) {
         request->cancelled_ns = member->cluster->world.now_ns;
         replica_cancel(member->replica, &request->operation);
@@ -264,25 +264,25 @@ void requests_drop(struct member *member)
 {
     struct audit *audit = member->cluster->audit;
     struct request *next;
-    for (struct request *request = member->requests; request != NULL; request = next) {
+    for (struct request *request = member->requests; request != nullptr; request = next) {
         struct client *client = request->client;
         next = request->next;
         if (request->answered) {
             continue;
         }
-        if (!request->submitted && request->sending != NULL) {
+        if (!request->submitted && request->sending != nullptr) {
             audit_not_proposed(audit, request->ask, request->times.this_ns);
         }
         request_free(request);
-        if (client != NULL) {
-            client->answered(client, OPERATION_UNKNOWN, NULL);
+        if (client != nullptr) {
+            client->answered(client, OPERATION_UNKNOWN, nullptr);
         }
     }
 }
 
 void requests_free(struct member *member)
 {
-    while (member->requests != NULL) {
+    while (member->requests != nullptr) {
         request_free(member->requests);
     }
 }
@@ -292,9 +292,9 @@ void requests_check(struct member *member)
     struct cluster *cluster = member->cluster;
     struct sim_world *world = &cluster->world;
     bool is_calm = cluster->calm && !cluster->reborn && !cluster->disks_are_slow;
-    audit_watch(cluster->audit, is_calm && cluster->mend == NULL && cluster_leader(cluster) != NULL);
-    for (struct request *request = member->requests; request != NULL; request = request->next) {
-        uint64_t wait_ns = request->sending == NULL ? 0 : request->sending->wait_ms * SIM_MS;
+    audit_watch(cluster->audit, is_calm && cluster->mend == nullptr && cluster_leader(cluster) != nullptr);
+    for (struct request *request = member->requests; request != nullptr; request = request->next) {
+        uint64_t wait_ns = request->sending == nullptr ? 0 : request->sending->wait_ms * SIM_MS;
         uint64_t until_ns = request->submitted_ns + wait_ns + wait_ns / 10 + FORGOTTEN_NS;
         if (request->cancelled_ns != 0 && until_ns > request->cancelled_ns + FORGOTTEN_NS) {
             until_ns = request->cancelled_ns + FORGOTTEN_NS;
@@ -305,7 +305,7 @@ void requests_check(struct member *member)
         if (request->submitted && !request->answered && world->now_ns > until_ns &&
             member->node->busy_until < world->now_ns && member->state == MEMBER_UP) {
             sim_fail(world, "%s has forgotten a request of kind %d", member->node->name,
-                     request->sending == NULL ? 0 : (int)request->sending->command.kind);
+                     request->sending == nullptr ? 0 : (int)request->sending->command.kind);
         }
         if (wait_ns > 0 && request->submitted && !request->answered && request->cancelled_ns == 0 &&
             member->state == MEMBER_UP) {
@@ -347,8 +347,8 @@ void request_of_script(struct member *member, struct sending *sending, bool wait
 void requests_forget_probes(struct cluster *cluster)
 {
     for (unsigned i = 0; i < MEMBERS; i++) {
-        for (struct request *request = cluster->members[i].requests; request != NULL; request = request->next) {
-            request->probe = NULL;
+        for (struct request *request = cluster->members[i].requests; request != nullptr; request = request->next) {
+            request->probe = nullptr;
         }
     }
 }

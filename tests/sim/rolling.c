@@ -21,7 +21,7 @@ static const struct {
     const char *job; /* NULL: the operator */
     unsigned host;
 } roles[RUNNERS] = {{"roll", 0}, {"roll", 1}, {"roll", 2}, {"roll", 3}, {"roll", 4},
-                    {"fix", 0},  {"fix", 1},  {"tidy", 2}, {"tidy", 3}, {NULL, 0}};
+                    {"fix", 0},  {"fix", 1},  {"tidy", 2}, {"tidy", 3}, {nullptr, 0}};
 
 static void runner_wake(void *arg);
 
@@ -34,7 +34,7 @@ static void wake_in(struct runner *runner, uint64_t ms)
 {
     struct client *client = &runner->client;
     sim_cancel(&client->cluster->world, client->wake);
-    client->wake = sim_schedule(&client->cluster->world, NULL, ms * SIM_MS, SIM_SCENARIO, runner_wake, runner);
+    client->wake = sim_schedule(&client->cluster->world, nullptr, ms * SIM_MS, SIM_SCENARIO, runner_wake, runner);
 }
 
 /* Takes ownership of `sending`, and sends it after `in_ms`. With NULL, the runner starts a new request then. */
@@ -50,7 +50,7 @@ static void await_next_round(struct runner *runner)
 {
     uint64_t period_ms = ROUND_S * 1000ull;
     uint64_t in_ms = period_ms - (uint64_t)true_wall_ms(&runner->client.cluster->world) % period_ms;
-    plan(runner, NULL, in_ms + rng_below(rng_of(runner), 100));
+    plan(runner, nullptr, in_ms + rng_below(rng_of(runner), 100));
 }
 
 /* ---- requests ---- */
@@ -75,7 +75,7 @@ static struct sending *make_ask(const struct runner *runner)
     *definition = (struct contract_definition){
         .every_ms = ROUND_S * 1000ull, .window_ms = ROUND_WINDOW_MS, .timezone = "UTC", .max_attempts = 2};
     definition->rule = contract_core_rule(definition);
-    command->has_constraints = strchr(runner->schedule, '@') != NULL;
+    command->has_constraints = strchr(runner->schedule, '@') != nullptr;
     if (command->has_constraints) {
         command->constraints = runner->constraints;
     }
@@ -115,7 +115,7 @@ static struct sending *make_operation(struct cluster *cluster)
         CONTRACT_RESUME,  CONTRACT_RESUME,     CONTRACT_RESUME,    CONTRACT_STOP,        CONTRACT_REVOKE,
         CONTRACT_TRIGGER, CONTRACT_PUT_FREEZE, CONTRACT_PUT_DRAIN, CONTRACT_FORGET_HOST, CONTRACT_PUT_GROUP};
     struct rng *rng = &cluster->rng;
-    struct sending *sending = sending_new(kinds[rng_below(rng, sizeof kinds / sizeof kinds[0])]);
+    struct sending *sending = sending_new(kinds[rng_below(rng, _Countof(kinds))]);
     struct contract_command *command = &sending->command;
     unsigned host = (unsigned)rng_below(rng, HOSTS);
     WRITE(command->actor, "operator");
@@ -145,16 +145,16 @@ static void begin(struct runner *runner)
     struct cluster *cluster = runner->client.cluster;
     const char *job = roles[runner->client.index].job;
     unsigned host = roles[runner->client.index].host;
-    if (cluster->quiet || (job != NULL && cluster->n_processes > 0 && !cluster->processes[host].is_running)) {
+    if (cluster->quiet || (job != nullptr && cluster->n_processes > 0 && !cluster->processes[host].is_running)) {
         await_next_round(runner);
         return;
     }
-    if (job != NULL && host == HOSTS - 1 && rng_chance(&cluster->rng, 600)) {
+    if (job != nullptr && host == HOSTS - 1 && rng_chance(&cluster->rng, 600)) {
         WRITE(runner->schedule, "%s", job);
-    } else if (job != NULL) {
+    } else if (job != nullptr) {
         WRITE(runner->schedule, "%s@host-%u", job, host);
     }
-    plan(runner, job == NULL ? make_operation(cluster) : make_ask(runner), 0);
+    plan(runner, job == nullptr ? make_operation(cluster) : make_ask(runner), 0);
 }
 
 static void run_job(struct runner *runner)
@@ -164,7 +164,7 @@ static void run_job(struct runner *runner)
         await_next_round(runner);
         return;
     }
-    if (runner->constraints.reboots && strchr(runner->schedule, '@') != NULL && rng_chance(rng_of(runner), 250)) {
+    if (runner->constraints.reboots && strchr(runner->schedule, '@') != nullptr && rng_chance(rng_of(runner), 250)) {
         struct sending *renewal = make_renewal(runner);
         renewal->command.renewals[0].phase = rng_chance(rng_of(runner), 700) ? "rebooting" : "verifying";
         plan(runner, renewal, rng_below(rng_of(runner), 100));
@@ -184,7 +184,7 @@ static void ask_answered(struct runner *runner, const struct outcome *outcome)
     if (outcome->code == OUTCOME_TTL_TOO_SHORT) {
         plan(runner, make_policy(runner), 0);
     } else if (released_code(outcome->code) == OUTCOME_FROZEN || outcome_may_be_waited_out(outcome->code)) {
-        plan(runner, NULL, rng_between(&cluster->rng, 1, 700));
+        plan(runner, nullptr, rng_between(&cluster->rng, 1, 700));
     } else if (outcome->code != OUTCOME_DONE || rng_chance(&cluster->rng, 30)) { /* or the response is lost */
         await_next_round(runner);
     } else if (outcome->grant.is_provisional) {
@@ -206,7 +206,7 @@ static void runner_answered(struct client *client, enum operation_status status,
                (outcome->code == OUTCOME_DONE || outcome->code == OUTCOME_PARTICIPANT_REBOOTING)) {
         run_job(runner);
     } else {
-        plan(runner, NULL, rng_below(rng_of(runner), 2000));
+        plan(runner, nullptr, rng_below(rng_of(runner), 2000));
     }
 }
 
@@ -216,14 +216,14 @@ static void runner_wake(void *arg)
     struct client *client = &runner->client;
     struct cluster *cluster = client->cluster;
     struct member *member = &cluster->members[rng_below(&cluster->rng, MEMBERS)];
-    client->wake = NULL;
-    if (client->request != NULL && client->hangs_up) {
+    client->wake = nullptr;
+    if (client->request != nullptr && client->hangs_up) {
         request_cancel(client->request);
-    } else if (client->request != NULL) {
-        client->request->client = NULL;
-        client->request = NULL;
+    } else if (client->request != nullptr) {
+        client->request->client = nullptr;
+        client->request = nullptr;
     }
-    if (client->current == NULL || client->attempts >= SENDS) {
+    if (client->current == nullptr || client->attempts >= SENDS) {
         begin(runner);
     } else if (member->state != MEMBER_UP) {
         wake_in(runner, rng_between(&cluster->rng, 5, 50));
@@ -265,7 +265,7 @@ void runners_open(struct cluster *cluster)
     cluster->n_runners = RUNNERS;
     for (unsigned i = 0; i < RUNNERS; i++) {
         struct runner *runner = &cluster->runners[i];
-        const char *job = roles[i].job != NULL ? roles[i].job : "";
+        const char *job = roles[i].job != nullptr ? roles[i].job : "";
         bool is_child = strcmp(job, "tidy") == 0;
         *runner = (struct runner){.client = {.cluster = cluster, .index = i, .answered = runner_answered},
                                   .constraints = common};

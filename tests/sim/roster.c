@@ -40,7 +40,7 @@ static void removal_done(struct operation *operation, enum operation_status stat
 {
     struct member *leaver = operation->data;
     struct cluster *cluster = leaver->cluster;
-    cluster->removal.via = NULL;
+    cluster->removal.via = nullptr;
     if (status != OPERATION_APPLIED) {
         cluster->removal_unknown = cluster->removal_unknown || status == OPERATION_UNKNOWN;
         return; /* enrol retries the removal */
@@ -52,7 +52,7 @@ static void removal_done(struct operation *operation, enum operation_status stat
         leaver->leaves = false;
         leaver->may_leave = cluster->removal_unknown;
     }
-    cluster->leaver = NULL;
+    cluster->leaver = nullptr;
     cluster->removal_unknown = false;
 }
 
@@ -60,7 +60,7 @@ void roster_forget(struct member *via)
 {
     struct cluster *cluster = via->cluster;
     if (cluster->removal.via == via) {
-        cluster->removal.via = NULL;
+        cluster->removal.via = nullptr;
         cluster->removal_unknown = true;
     }
 }
@@ -69,7 +69,7 @@ static void ask_removal(struct cluster *cluster)
 {
     struct member *via = &cluster->members[rng_below(&cluster->rng, MEMBERS)];
     struct order *removal = &cluster->removal;
-    if (removal->via != NULL || !member_takes_orders(via)) {
+    if (removal->via != nullptr || !member_takes_orders(via)) {
         return;
     }
     removal->via = via;
@@ -92,7 +92,7 @@ static struct member *any_in(struct cluster *cluster, bool is_spare)
             return member;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void change(struct cluster *cluster)
@@ -100,7 +100,7 @@ static void change(struct cluster *cluster)
     unsigned size = roster_size(cluster);
     bool grows = size < MEMBERS && rng_chance(&cluster->rng, size == 1 ? 900 : 700);
     struct member *member = any_in(cluster, grows);
-    if (member == NULL) {
+    if (member == nullptr) {
         return;
     }
     say(cluster, grows ? "a new member is" : "it is wanted that there is no", member);
@@ -117,21 +117,21 @@ static void change(struct cluster *cluster)
 static void enrol(void *arg)
 {
     struct cluster *cluster = arg;
-    if (cluster->leaver != NULL) {
+    if (cluster->leaver != nullptr) {
         ask_removal(cluster);
     } else if (!cluster->roster_rests && cluster->world.now_ns >= cluster->next_change_ns &&
                members_are_settled(cluster)) {
         cluster->next_change_ns = cluster->world.now_ns + rng_below(&cluster->rng, 12 * SIM_S);
         change(cluster);
     }
-    (void)sim_schedule(&cluster->world, NULL, rng_between(&cluster->rng, 100, 600) * SIM_MS, SIM_SCENARIO, enrol,
+    (void)sim_schedule(&cluster->world, nullptr, rng_between(&cluster->rng, 100, 600) * SIM_MS, SIM_SCENARIO, enrol,
                        cluster);
 }
 
 void roster_begin(struct cluster *cluster)
 {
     if (cluster->n_founders == 1 || rng_chance(&cluster->rng, 500)) {
-        (void)sim_schedule(&cluster->world, NULL, rng_between(&cluster->rng, 2, 15) * SIM_S, SIM_SCENARIO, enrol,
+        (void)sim_schedule(&cluster->world, nullptr, rng_between(&cluster->rng, 2, 15) * SIM_S, SIM_SCENARIO, enrol,
                            cluster);
     }
 }

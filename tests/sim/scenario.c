@@ -71,7 +71,7 @@ static void wait_for_answers(struct cluster *cluster, const struct member *witho
                      "no recovery within %llu s: n1 %d, n2 %d, n3 %d, n4 %d, n5 %d have answered, a write %d, the "
                      "leader is %s",
                      limit_ns / SIM_S, done[0], done[1], done[2], done[3], done[4], written,
-                     cluster_leader(cluster) == NULL ? "nobody" : cluster_leader(cluster)->node->name);
+                     cluster_leader(cluster) == nullptr ? "nobody" : cluster_leader(cluster)->node->name);
         }
     }
     uint64_t took_ms = (cluster->world.now_ns - began) / SIM_MS;
@@ -85,17 +85,17 @@ static struct member *dispensable_leader(struct cluster *cluster)
     for (unsigned i = 0; i < MEMBERS; i++) {
         const struct member *member = &cluster->members[i];
         if (cluster->world.failed || member->wiped || (member->state != MEMBER_UP && member->state != MEMBER_SPARE)) {
-            return NULL;
+            return nullptr;
         }
     }
-    return members_are_settled(cluster) && roster_size(cluster) >= 3 ? cluster_leader(cluster) : NULL;
+    return members_are_settled(cluster) && roster_size(cluster) >= 3 ? cluster_leader(cluster) : nullptr;
 }
 
 /* kill -9 of the leader of a healthy cluster: the others find a new one soon. */
 static void fail_over(struct cluster *cluster, uint64_t *slowest_ms)
 {
     struct member *leader = dispensable_leader(cluster);
-    if (leader != NULL) {
+    if (leader != nullptr) {
         member_kill(leader, SIM_KILLED);
         member_restart_in(leader, rng_between(&cluster->rng, 1, 5) * SIM_S);
         uint64_t took_ms = 0;
@@ -110,7 +110,7 @@ static void fail_over(struct cluster *cluster, uint64_t *slowest_ms)
 static void fail_over_slowly(struct cluster *cluster, uint64_t *slowest_ms)
 {
     struct member *leader = dispensable_leader(cluster);
-    if (leader == NULL) {
+    if (leader == nullptr) {
         return;
     }
     cluster->disks_are_slow = true;
@@ -120,7 +120,7 @@ static void fail_over_slowly(struct cluster *cluster, uint64_t *slowest_ms)
     }
     member_kill(leader, rng_chance(&cluster->rng, 500) ? SIM_KILLED : SIM_POWER_LOSS);
     uint64_t until = cluster->world.now_ns + SLOW_ELECTION_NS;
-    while (cluster_leader(cluster) == NULL && !cluster->world.failed) {
+    while (cluster_leader(cluster) == nullptr && !cluster->world.failed) {
         cluster_step(cluster);
         if (cluster->world.now_ns > until) {
             sim_fail(&cluster->world, "members with slow disks elect no leader within %llu s",
@@ -129,7 +129,7 @@ static void fail_over_slowly(struct cluster *cluster, uint64_t *slowest_ms)
     }
     cluster->counts.fail_overs_slow++;
     nemesis_end(cluster); /* the disks recover, and the old leader returns */
-    wait_for_answers(cluster, NULL, RECOVERY_NS, slowest_ms);
+    wait_for_answers(cluster, nullptr, RECOVERY_NS, slowest_ms);
     cluster->disks_are_slow = false;
 }
 
@@ -137,7 +137,7 @@ static void fail_over_slowly(struct cluster *cluster, uint64_t *slowest_ms)
 static void fill_leader(struct cluster *cluster)
 {
     struct member *leader = dispensable_leader(cluster);
-    if (leader == NULL) {
+    if (leader == nullptr) {
         return;
     }
     uint64_t until = cluster->world.now_ns + HANDOVER_NS;
@@ -166,7 +166,7 @@ static void outlast_agents(struct cluster *cluster, bool is_outage, uint64_t *sl
         audit_watch(cluster->audit, false);
         cluster_run_for(cluster, ns);
         nemesis_end(cluster);
-        wait_for_answers(cluster, NULL, RECOVERY_NS, slowest_ms);
+        wait_for_answers(cluster, nullptr, RECOVERY_NS, slowest_ms);
     } else {
         cluster_run_for(cluster, HEALTHY_NS);
     }
@@ -177,13 +177,13 @@ static void outlast_agents(struct cluster *cluster, bool is_outage, uint64_t *sl
 static void lose_response(struct cluster *cluster, uint64_t *slowest_ms)
 {
     const struct member *leader = dispensable_leader(cluster);
-    const struct member *follower = NULL;
+    const struct member *follower = nullptr;
     for (const struct member *member = cluster->members; member < cluster->members + MEMBERS; member++) {
         if (member != leader && member_is_counted(member)) {
             follower = member;
         }
     }
-    if (leader == NULL || follower == NULL) {
+    if (leader == nullptr || follower == nullptr) {
         return;
     }
     cluster->only_agents = true;
@@ -192,7 +192,7 @@ static void lose_response(struct cluster *cluster, uint64_t *slowest_ms)
     scripts_ask(cluster);
     cluster_run_for(cluster, rng_between(&cluster->rng, 4, 8) * SIM_S);
     nemesis_end(cluster);
-    wait_for_answers(cluster, NULL, RECOVERY_NS, slowest_ms);
+    wait_for_answers(cluster, nullptr, RECOVERY_NS, slowest_ms);
     cluster->only_agents = false;
 }
 
@@ -227,7 +227,7 @@ static void wait_for_give_backs(struct cluster *cluster)
     uint64_t until = cluster->world.now_ns + GIVE_BACK_NS;
     for (unsigned i = 0; i < MEMBERS; i++) {
         const struct member *member = &cluster->members[i];
-        while (member->orphans != NULL && member_is_counted(member) && !cluster->world.failed) {
+        while (member->orphans != nullptr && member_is_counted(member) && !cluster->world.failed) {
             cluster_step(cluster);
             if (cluster->world.now_ns > until) {
                 sim_fail(&cluster->world, "%s is still giving back the grant of a script", member->node->name);
@@ -264,7 +264,7 @@ static void check_converged(struct cluster *cluster)
     }
     for (unsigned i = 0; i < MEMBERS && !cluster->world.failed; i++) {
         const struct member *member = &cluster->members[i];
-        if (member->state == MEMBER_UP && member->replica != NULL && replica_table(member->replica) != NULL) {
+        if (member->state == MEMBER_UP && member->replica != nullptr && replica_table(member->replica) != nullptr) {
             audit_at_rest(cluster->audit, member->node->name, replica_table(member->replica));
         }
     }
@@ -389,7 +389,7 @@ void scenario_run(const struct scenario_options *options, struct scenario_result
         nemesis_begin(&cluster);
         cluster_run_for(&cluster, rng_between(&cluster.plan, 3, 25) * SIM_S);
         nemesis_end(&cluster);
-        wait_for_answers(&cluster, NULL, RECOVERY_NS, &result->slowest_recovery_ms);
+        wait_for_answers(&cluster, nullptr, RECOVERY_NS, &result->slowest_recovery_ms);
         cluster_run_for(&cluster, rng_between(&cluster.plan, 1, 5) * SIM_S);
         if (!options->is_rolling && rng_chance(&cluster.plan, 300)) {
             lose_response(&cluster, &result->slowest_recovery_ms);

@@ -70,7 +70,7 @@ static void orphan_start(const struct request *request, const struct outcome *ou
 {
     struct member *member = request->member;
     struct orphan *orphan = calloc(1, sizeof *orphan);
-    CHECK(orphan != NULL);
+    CHECK(orphan != nullptr);
     orphan->give_back = (struct give_back){.replica = member->replica, .data = orphan};
     orphan->member = member;
     orphan->ask = request->ask;
@@ -90,7 +90,7 @@ void orphans_open(struct member *member)
 
 void orphans_drop(struct member *member)
 {
-    while (member->orphans != NULL) {
+    while (member->orphans != nullptr) {
         orphan_free(member->orphans);
     }
 }
@@ -163,7 +163,7 @@ void script_decided(const struct request *request, enum operation_status status,
     check_duration(request, status);
     if (status == OPERATION_UNKNOWN) {
         cluster->counts.scripts_unknown++;
-        orphan_start(request, NULL);
+        orphan_start(request, nullptr);
         return;
     }
     if (status != OPERATION_APPLIED) {

@@ -54,7 +54,7 @@ size_t shrink(uint32_t *numbers, size_t n, bool (*fails)(void *arg, const uint32
 {
     struct shrinking shrinking = {
         .numbers = numbers, .n = n, .without = calloc(n + 1, sizeof *numbers), .fails = fails, .arg = arg};
-    CHECK(shrinking.without != NULL);
+    CHECK(shrinking.without != nullptr);
     for (size_t len = (n + 1) / 2; len > 1; len = (len + 1) / 2) {
         (void)drop_parts(&shrinking, len);
     }

@@ -71,7 +71,7 @@ struct fate { /* the fault injected into one modifying operation */
 static struct fate fate_draw(struct sim_disk *disk)
 {
     struct fate fate = {.fails = false, .crashes = false};
-    CHECK(disk->node != NULL); /* a process that was killed touches no disk */
+    CHECK(disk->node != nullptr); /* a process that was killed touches no disk */
     sim_trace(disk->world, 0xd15c);
     if (disk->node->doomed) {
         return fate;
@@ -95,7 +95,7 @@ static void count_losses(struct sim_disk *disk, const struct media_losses *losse
 
 static void resolve_flights(struct sim_disk *disk, struct media *media, struct media_losses *losses)
 {
-    for (struct flight *flight = disk->flights; flight != NULL; flight = flight->next) {
+    for (struct flight *flight = disk->flights; flight != nullptr; flight = flight->next) {
         if (!flight->settled) {
             media_put_torn(media, flight->inode, flight->number, flight->offset, flight->bytes, flight->len, &disk->rng,
                            losses);
@@ -108,8 +108,8 @@ static void take_picture(struct sim_disk *disk)
     struct media_losses losses = {0};
     disk->picture = media_clone(disk->media);
     /* A file without a name isn't in the clone, though a write to it may be in flight. */
-    for (struct flight *flight = disk->flights; flight != NULL; flight = flight->next) {
-        if (!flight->settled && disk->picture->inodes[flight->inode] != NULL) {
+    for (struct flight *flight = disk->flights; flight != nullptr; flight = flight->next) {
+        if (!flight->settled && disk->picture->inodes[flight->inode] != nullptr) {
             media_put_torn(disk->picture, flight->inode, flight->number, flight->offset, flight->bytes, flight->len,
                            &disk->rng, &losses);
         }
@@ -198,7 +198,7 @@ static enum error open_again(struct sim_disk *disk, int *os_error)
 static enum error disk_open(void *impl, const char *path, enum disk_mode mode, struct disk_file **file, int *os_error)
 {
     struct sim_disk *disk = impl;
-    CHECK(disk->node != NULL);
+    CHECK(disk->node != nullptr);
     uint32_t inode = media_find(disk->media, path);
     if (mode == DISK_CREATE && inode != MEDIA_NONE) {
         *os_error = EEXIST;
@@ -214,9 +214,9 @@ static enum error disk_open(void *impl, const char *path, enum disk_mode mode, s
         return error;
     }
     struct disk_file *opened = calloc(1, sizeof *opened);
-    CHECK(opened != NULL);
+    CHECK(opened != nullptr);
     *opened = (struct disk_file){.disk = disk, .inode = inode, .mode = mode, .next = disk->files};
-    if (disk->files != NULL) {
+    if (disk->files != nullptr) {
         disk->files->previous = opened;
     }
     disk->files = opened;
@@ -227,12 +227,12 @@ static enum error disk_open(void *impl, const char *path, enum disk_mode mode, s
 
 static void file_forget(struct disk_file *file)
 {
-    if (file->previous != NULL) {
+    if (file->previous != nullptr) {
         file->previous->next = file->next;
     } else {
         file->disk->files = file->next;
     }
-    if (file->next != NULL) {
+    if (file->next != nullptr) {
         file->next->previous = file->previous;
     }
     free(file);
@@ -240,10 +240,10 @@ static void file_forget(struct disk_file *file)
 
 static void disk_close(struct disk_file *file)
 {
-    if (file == NULL) {
+    if (file == nullptr) {
         return;
     }
-    CHECK(file->disk->node != NULL && file->in_flight == 0);
+    CHECK(file->disk->node != nullptr && file->in_flight == 0);
     struct media *media = file->disk->media;
     bool last = --media->inodes[file->inode]->opens == 0;
     file_forget(file);
@@ -313,12 +313,12 @@ static enum error disk_sync(struct disk_file *file, int *os_error)
 
 static void flight_forget(struct flight *flight)
 {
-    if (flight->previous != NULL) {
+    if (flight->previous != nullptr) {
         flight->previous->next = flight->next;
     } else {
         flight->disk->flights = flight->next;
     }
-    if (flight->next != NULL) {
+    if (flight->next != nullptr) {
         flight->next->previous = flight->previous;
     }
     free(flight->bytes);
@@ -400,7 +400,7 @@ static void disk_submit(void *impl, struct disk_write *write)
     struct fate fate = fate_draw(disk);
     audit_submit(disk, write, write->file->inode);
     struct flight *flight = calloc(1, sizeof *flight);
-    CHECK(flight != NULL);
+    CHECK(flight != nullptr);
     *flight = (struct flight){.disk = disk,
                               .write = write,
                               .file = write->file,
@@ -411,15 +411,15 @@ static void disk_submit(void *impl, struct disk_write *write)
                               .bytes = malloc(write->len),
                               .fails = fate.fails,
                               .next = disk->flights};
-    CHECK(flight->bytes != NULL);
+    CHECK(flight->bytes != nullptr);
     memcpy(flight->bytes, write->base, write->len);
     sim_trace(disk->world, checksum_64(write->base, write->len));
-    if (disk->flights != NULL) {
+    if (disk->flights != nullptr) {
         disk->flights->previous = flight;
     }
     disk->flights = flight;
     write->file->in_flight++;
-    flight->event = sim_schedule(disk->world, NULL, write_delay_ns(disk) + disk->sync_delay_ns, SIM_WRITE_MEDIA,
+    flight->event = sim_schedule(disk->world, nullptr, write_delay_ns(disk) + disk->sync_delay_ns, SIM_WRITE_MEDIA,
                                  flight_reaches_media, flight);
     if (fate.crashes) {
         take_picture(disk);
@@ -431,7 +431,7 @@ static void disk_submit(void *impl, struct disk_write *write)
 static enum error disk_make_directory(void *impl, const char *path, int *os_error)
 {
     struct sim_disk *disk = impl;
-    CHECK(disk->node != NULL);
+    CHECK(disk->node != nullptr);
     if (media_find(disk->media, path) != MEDIA_NONE) {
         *os_error = EEXIST;
         return ERROR_EXISTS;
@@ -443,7 +443,7 @@ static enum error disk_make_directory(void *impl, const char *path, int *os_erro
 static enum error disk_rename(void *impl, const char *from, const char *to, int *os_error)
 {
     struct sim_disk *disk = impl;
-    CHECK(disk->node != NULL);
+    CHECK(disk->node != nullptr);
     const char *from_name;
     const char *to_name;
     uint32_t from_parent = media_parent(disk->media, from, &from_name);
@@ -465,7 +465,7 @@ static enum error disk_rename(void *impl, const char *from, const char *to, int 
 static enum error disk_unlink(void *impl, const char *path, int *os_error)
 {
     struct sim_disk *disk = impl;
-    CHECK(disk->node != NULL);
+    CHECK(disk->node != nullptr);
     const char *name;
     uint32_t parent = media_parent(disk->media, path, &name);
     if (parent == MEDIA_NONE || media_find(disk->media, path) == MEDIA_NONE) {
@@ -485,7 +485,7 @@ static enum error disk_unlink(void *impl, const char *path, int *os_error)
 static enum error disk_sync_directory(void *impl, const char *path, int *os_error)
 {
     struct sim_disk *disk = impl;
-    CHECK(disk->node != NULL);
+    CHECK(disk->node != nullptr);
     uint32_t inode = media_find(disk->media, path);
     if (inode == MEDIA_NONE || !disk->media->inodes[inode]->directory) {
         return not_found(os_error);
@@ -506,7 +506,7 @@ static enum error disk_list(void *impl, const char *path, void (*each)(void *arg
                             int *os_error)
 {
     struct sim_disk *disk = impl;
-    CHECK(disk->node != NULL);
+    CHECK(disk->node != nullptr);
     uint32_t inode = media_find(disk->media, path);
     if (inode == MEDIA_NONE || !disk->media->inodes[inode]->directory) {
         return not_found(os_error);
@@ -527,7 +527,7 @@ static enum error disk_free_bytes(void *impl, uint64_t *bytes, int *os_error)
     struct sim_disk *disk = impl;
     uint64_t used = media_used(disk->media);
     *bytes = used < disk->capacity ? disk->capacity - used : 0;
-    if (disk->node != NULL && disk->capacity < disk->whole_capacity) {
+    if (disk->node != nullptr && disk->capacity < disk->whole_capacity) {
         disk->filled_told_ns = disk->world->now_ns;
     }
     return ERROR_NONE;
@@ -571,7 +571,7 @@ static const char *disk_log_mode(void *impl)
 struct sim_disk *sim_disk_open(struct sim_world *world, unsigned sector_bytes, uint64_t capacity_bytes)
 {
     struct sim_disk *disk = calloc(1, sizeof *disk);
-    CHECK(disk != NULL);
+    CHECK(disk != nullptr);
     disk->world = world;
     disk->media = media_open(sector_bytes);
     disk->capacity = disk->whole_capacity = capacity_bytes;
@@ -582,9 +582,9 @@ struct sim_disk *sim_disk_open(struct sim_world *world, unsigned sector_bytes, u
 
 struct sim_disk *sim_disk_clone(const struct sim_disk *from)
 {
-    CHECK(from->node == NULL);
+    CHECK(from->node == nullptr);
     struct sim_disk *disk = calloc(1, sizeof *disk);
-    CHECK(disk != NULL);
+    CHECK(disk != nullptr);
     disk->world = from->world;
     disk->media = media_clone(from->media);
     disk->capacity = from->capacity;
@@ -596,14 +596,14 @@ struct sim_disk *sim_disk_clone(const struct sim_disk *from)
 
 void sim_disk_close(struct sim_disk *disk)
 {
-    CHECK(disk->node == NULL);
+    CHECK(disk->node == nullptr);
     media_close(disk->media);
     free(disk);
 }
 
 void sim_disk_mount(struct sim_disk *disk, struct sim_node *node)
 {
-    CHECK(disk->node == NULL);
+    CHECK(disk->node == nullptr);
     disk->node = node;
     disk->calls = (struct sim_disk_calls){0};
     disk->failure_told = false;
@@ -633,28 +633,28 @@ void sim_disk_mount(struct sim_disk *disk, struct sim_node *node)
 
 static void drop_process(struct sim_disk *disk)
 {
-    while (disk->flights != NULL) {
+    while (disk->flights != nullptr) {
         sim_cancel(disk->world, disk->flights->event);
         flight_forget(disk->flights);
     }
-    while (disk->files != NULL) {
+    while (disk->files != nullptr) {
         file_forget(disk->files);
     }
     disk->locked = false;
     disk->fail_at = 0;
     disk->crash_at = 0;
     disk->fail_read_at = 0;
-    disk->node = NULL;
+    disk->node = nullptr;
 }
 
 void sim_disk_unmount(struct sim_disk *disk, enum sim_death death)
 {
     struct media_losses losses = {0};
-    CHECK(disk->node != NULL);
-    if (disk->picture != NULL) {
+    CHECK(disk->node != nullptr);
+    if (disk->picture != nullptr) {
         media_close(disk->media);
         disk->media = disk->picture;
-        disk->picture = NULL;
+        disk->picture = nullptr;
     } else {
         resolve_flights(disk, disk->media, &losses);
         if (death == SIM_POWER_LOSS) {
@@ -669,7 +669,7 @@ void sim_disk_unmount(struct sim_disk *disk, enum sim_death death)
 
 void sim_disk_wipe(struct sim_disk *disk)
 {
-    CHECK(disk->node == NULL);
+    CHECK(disk->node == nullptr);
     unsigned sector_bytes = disk->media->sector_bytes;
     media_close(disk->media);
     disk->media = media_open(sector_bytes);
@@ -761,14 +761,14 @@ void sim_disk_remove(struct sim_disk *disk, const char *path)
 {
     const char *name;
     uint32_t parent = media_parent(disk->media, path, &name);
-    CHECK(disk->node == NULL && parent != MEDIA_NONE);
+    CHECK(disk->node == nullptr && parent != MEDIA_NONE);
     media_unlink(disk->media, parent, name);
 }
 
 void sim_disk_sync(struct sim_disk *disk)
 {
     for (uint32_t i = 0; i < disk->media->n_inodes; i++) {
-        if (disk->media->inodes[i] == NULL) {
+        if (disk->media->inodes[i] == nullptr) {
             continue;
         }
         if (disk->media->inodes[i]->directory) {

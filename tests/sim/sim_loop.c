@@ -56,12 +56,12 @@ static struct timer *timer_open(void *impl, void (*fired)(void *arg), void *arg)
 {
     struct sim_node *node = impl;
     struct timer *timer = calloc(1, sizeof *timer);
-    CHECK(timer != NULL);
+    CHECK(timer != nullptr);
     timer->node = node;
     timer->fired = fired;
     timer->arg = arg;
     timer->next = node->timers;
-    if (node->timers != NULL) {
+    if (node->timers != nullptr) {
         node->timers->previous = timer;
     }
     node->timers = timer;
@@ -71,7 +71,7 @@ static struct timer *timer_open(void *impl, void (*fired)(void *arg), void *arg)
 static void timer_run(void *arg)
 {
     struct timer *timer = arg;
-    timer->event = NULL;
+    timer->event = nullptr;
     timer->fired(timer->arg);
 }
 
@@ -87,7 +87,7 @@ static uint64_t jitter_ns(struct sim_node *node)
 static void timer_stop(struct timer *timer)
 {
     sim_cancel(timer->node->world, timer->event);
-    timer->event = NULL;
+    timer->event = nullptr;
 }
 
 static void timer_start(struct timer *timer, uint64_t delay_ms)
@@ -104,16 +104,16 @@ static void timer_start(struct timer *timer, uint64_t delay_ms)
 
 static void timer_close(struct timer *timer)
 {
-    if (timer == NULL) {
+    if (timer == nullptr) {
         return;
     }
     timer_stop(timer);
-    if (timer->previous != NULL) {
+    if (timer->previous != nullptr) {
         timer->previous->next = timer->next;
     } else {
         timer->node->timers = timer->next;
     }
-    if (timer->next != NULL) {
+    if (timer->next != nullptr) {
         timer->next->previous = timer->previous;
     }
     free(timer);
@@ -124,13 +124,13 @@ static void timer_close(struct timer *timer)
 static void turn_end(void *arg)
 {
     struct sim_node *node = arg;
-    node->turn_end = NULL;
+    node->turn_end = nullptr;
     node->posted_running = node->posted;
-    node->posted = NULL;
-    while (node->posted_running != NULL) {
+    node->posted = nullptr;
+    while (node->posted_running != nullptr) {
         struct post *post = node->posted_running;
         node->posted_running = post->next;
-        post->next = NULL;
+        post->next = nullptr;
         post->queued = 0;
         post->run(post);
     }
@@ -143,13 +143,13 @@ static void post(void *impl, struct post *what)
         return;
     }
     what->queued = 1;
-    what->next = NULL;
+    what->next = nullptr;
     struct post **end = &node->posted;
-    while (*end != NULL) {
+    while (*end != nullptr) {
         end = &(*end)->next;
     }
     *end = what;
-    if (node->turn_end == NULL) {
+    if (node->turn_end == nullptr) {
         uint64_t delay = rng_chance(&node->rng, 700) ? 0 : rng_below(&node->rng, 300 * SIM_US);
         node->turn_end = sim_schedule(node->world, node, delay, SIM_TURN_END, turn_end, node);
     }
@@ -157,10 +157,10 @@ static void post(void *impl, struct post *what)
 
 static bool unlink_post(struct post **list, struct post *what)
 {
-    for (struct post **p = list; *p != NULL; p = &(*p)->next) {
+    for (struct post **p = list; *p != nullptr; p = &(*p)->next) {
         if (*p == what) {
             *p = what->next;
-            what->next = NULL;
+            what->next = nullptr;
             what->queued = 0;
             return true;
         }
@@ -182,12 +182,12 @@ static void post_cancel(void *impl, struct post *what)
 static void work_forget(struct sim_work *entry)
 {
     struct sim_node *node = entry->node;
-    if (entry->previous != NULL) {
+    if (entry->previous != nullptr) {
         entry->previous->next = entry->next;
     } else {
         node->works = entry->next;
     }
-    if (entry->next != NULL) {
+    if (entry->next != nullptr) {
         entry->next->previous = entry->previous;
     }
     free(entry);
@@ -198,7 +198,7 @@ static void work_done(void *arg)
     struct sim_work *entry = arg;
     struct work *work = entry->work;
     work_forget(entry);
-    work->impl = NULL;
+    work->impl = nullptr;
     work->done(work);
 }
 
@@ -224,11 +224,11 @@ static void work(void *impl, struct work *what)
 {
     struct sim_node *node = impl;
     struct sim_work *entry = calloc(1, sizeof *entry);
-    CHECK(entry != NULL);
+    CHECK(entry != nullptr);
     entry->node = node;
     entry->work = what;
     entry->next = node->works;
-    if (node->works != NULL) {
+    if (node->works != nullptr) {
         node->works->previous = entry;
     }
     node->works = entry;
@@ -257,26 +257,26 @@ void sim_loop_init(struct sim_node *node)
 
 void sim_loop_start(struct sim_node *node)
 {
-    CHECK(node->timers == NULL && node->works == NULL && node->posted == NULL);
-    node->turn_end = NULL;
+    CHECK(node->timers == nullptr && node->works == nullptr && node->posted == nullptr);
+    node->turn_end = nullptr;
 }
 
 void sim_loop_forget_posts(struct sim_node *node)
 {
-    node->posted = NULL;
-    node->posted_running = NULL;
+    node->posted = nullptr;
+    node->posted_running = nullptr;
 }
 
 void sim_loop_drop(struct sim_node *node)
 {
     sim_loop_forget_posts(node);
-    while (node->timers != NULL) {
+    while (node->timers != nullptr) {
         timer_close(node->timers);
     }
-    while (node->works != NULL) {
+    while (node->works != nullptr) {
         work_forget(node->works);
     }
-    node->turn_end = NULL; /* sim_node_kill_end frees the event */
+    node->turn_end = nullptr; /* sim_node_kill_end frees the event */
     node->in_work = false;
 }
 

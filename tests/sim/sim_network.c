@@ -12,7 +12,7 @@
 static struct listener **find_listener(struct sim_fabric *fabric, const struct sim_node *node, uint16_t port)
 {
     struct listener **place = &fabric->listeners;
-    while (*place != NULL && ((*place)->node != node || (*place)->port != port)) {
+    while (*place != nullptr && ((*place)->node != node || (*place)->port != port)) {
         place = &(*place)->next;
     }
     return place;
@@ -21,7 +21,7 @@ static struct listener **find_listener(struct sim_fabric *fabric, const struct s
 static void tell_opened(void *arg)
 {
     struct connection *connection = arg;
-    connection->opened = NULL;
+    connection->opened = nullptr;
     sim_stream_opened(connection);
     connection->handlers->opened(connection->arg);
 }
@@ -30,9 +30,9 @@ static void tell_accepted(void *arg)
 {
     struct connection *connection = arg;
     struct stream *stream = connection->stream;
-    connection->opened = NULL;
+    connection->opened = nullptr;
     struct listener *listener = *find_listener(stream->fabric, connection->node, stream->port);
-    if (listener == NULL) {
+    if (listener == nullptr) {
         sim_stream_leave(connection, true);
         sim_stream_release(stream);
         return;
@@ -44,8 +44,8 @@ static void tell_accepted(void *arg)
     connection->held = true;
     uint64_t number = stream->number;
     listener->accepted(listener->arg, connection, remote);
-    for (const struct stream *s = stream->fabric->streams; s != NULL; s = s->next) {
-        CHECK(s->number != number || s->ends[1].gone || s->ends[1].handlers != NULL);
+    for (const struct stream *s = stream->fabric->streams; s != nullptr; s = s->next) {
+        CHECK(s->number != number || s->ends[1].gone || s->ends[1].handlers != nullptr);
     }
 }
 
@@ -57,18 +57,18 @@ static void dial_arrives(void *arg)
     struct sim_world *world = stream->fabric->world;
     struct line *there = sim_stream_line(dialler);
     struct line *back = sim_stream_line(called);
-    stream->dial = NULL;
+    stream->dial = nullptr;
     if (there->blocked || back->blocked || !called->node->powered) {
         if (world->now_ns >= stream->dial_until) {
             sim_stream_end_with(dialler, CONNECTION_TIMED_OUT, 0);
         } else { /* retry the SYN after a second */
             uint64_t left = stream->dial_until - world->now_ns;
-            stream->dial = sim_schedule(world, NULL, left < SIM_S ? left : SIM_S, SIM_NETWORK, dial_arrives, stream);
+            stream->dial = sim_schedule(world, nullptr, left < SIM_S ? left : SIM_S, SIM_NETWORK, dial_arrives, stream);
         }
         return;
     }
     uint64_t latency = sim_stream_latency_ns(stream->fabric, back);
-    if (*find_listener(stream->fabric, called->node, stream->port) == NULL) {
+    if (*find_listener(stream->fabric, called->node, stream->port) == nullptr) {
         sim_stream_end_with(dialler, CONNECTION_REFUSED, latency);
         return;
     }
@@ -83,12 +83,12 @@ static struct connection *network_dial(void *impl, const char *host, uint16_t po
     struct sim_node *node = impl;
     struct sim_world *world = node->world;
     struct sim_fabric *fabric = world->fabric;
-    struct sim_node *to = NULL;
+    struct sim_node *to = nullptr;
     for (size_t i = 0; i < world->n_nodes; i++) {
         to = strcmp(world->nodes[i]->name, host) == 0 ? world->nodes[i] : to;
     }
-    bool unresolved = to == NULL || rng_chance(&world->rng, 2);
-    struct stream *stream = sim_stream_new(fabric, node, to == NULL ? node : to);
+    bool unresolved = to == nullptr || rng_chance(&world->rng, 2);
+    struct stream *stream = sim_stream_new(fabric, node, to == nullptr ? node : to);
     struct connection *connection = &stream->ends[0];
     connection->handlers = handlers;
     connection->arg = arg;
@@ -98,7 +98,7 @@ static struct connection *network_dial(void *impl, const char *host, uint16_t po
     if (unresolved) {
         sim_stream_end_with(connection, CONNECTION_UNRESOLVED, rng_below(&world->rng, 50 * SIM_MS));
     } else if (!node->doomed) {
-        stream->dial = sim_schedule(world, NULL, sim_stream_latency_ns(fabric, sim_stream_line(connection)),
+        stream->dial = sim_schedule(world, nullptr, sim_stream_latency_ns(fabric, sim_stream_line(connection)),
                                     SIM_NETWORK, dial_arrives, stream);
     }
     return connection;
@@ -111,11 +111,11 @@ static enum error network_listen(void *impl, const char *host, uint16_t port,
     struct sim_node *node = impl;
     struct sim_fabric *fabric = node->world->fabric;
     CHECK(node->running && port != 0);
-    if (*find_listener(fabric, node, port) != NULL) {
+    if (*find_listener(fabric, node, port) != nullptr) {
         return error_set(text, ERROR_NETWORK, "cannot listen on %s:%u: it is in use", host, (unsigned)port);
     }
     struct listener *made = calloc(1, sizeof *made);
-    CHECK(made != NULL);
+    CHECK(made != nullptr);
     *made = (struct listener){.node = node, .port = port, .accepted = accepted, .arg = arg, .next = fabric->listeners};
     fabric->listeners = made;
     *listener = made;
@@ -140,7 +140,7 @@ static void network_listener_close(struct listener *listener)
 struct sim_fabric *sim_fabric_open(struct sim_world *world)
 {
     struct sim_fabric *fabric = calloc(1, sizeof *fabric);
-    CHECK(fabric != NULL);
+    CHECK(fabric != nullptr);
     fabric->world = world;
     static const uint64_t latencies_us[] = {30, 200, 1000, 4000};
     static const size_t windows[] = {4096, 65536, 1024 * 1024};
@@ -153,7 +153,7 @@ struct sim_fabric *sim_fabric_open(struct sim_world *world)
 
 void sim_fabric_close(struct sim_fabric *fabric)
 {
-    CHECK(fabric->streams == NULL && fabric->listeners == NULL);
+    CHECK(fabric->streams == nullptr && fabric->listeners == nullptr);
     free(fabric);
 }
 
@@ -187,7 +187,7 @@ static void die_silently(struct connection *connection)
 void sim_network_drop(struct sim_node *node, enum sim_death death)
 {
     struct sim_fabric *fabric = node->world->fabric;
-    for (struct stream *stream = fabric->streams; stream != NULL; stream = stream->next) {
+    for (struct stream *stream = fabric->streams; stream != nullptr; stream = stream->next) {
         for (unsigned side = 0; side < 2; side++) {
             struct connection *connection = &stream->ends[side];
             if (connection->node != node || connection->gone) {
@@ -205,7 +205,7 @@ void sim_network_drop(struct sim_node *node, enum sim_death death)
 void sim_network_free(struct sim_node *node)
 {
     struct sim_fabric *fabric = node->world->fabric;
-    for (struct stream *stream = fabric->streams; stream != NULL;) {
+    for (struct stream *stream = fabric->streams; stream != nullptr;) {
         struct stream *next = stream->next;
         for (unsigned side = 0; side < 2; side++) {
             if (stream->ends[side].node == node && stream->ends[side].gone) {
@@ -216,7 +216,7 @@ void sim_network_free(struct sim_node *node)
         stream = next;
     }
     struct listener **place = &fabric->listeners;
-    while (*place != NULL) {
+    while (*place != nullptr) {
         struct listener *listener = *place;
         if (listener->node == node) {
             *place = listener->next;
@@ -229,7 +229,7 @@ void sim_network_free(struct sim_node *node)
 
 void sim_network_retry(struct sim_world *world)
 {
-    for (struct stream *stream = world->fabric->streams; stream != NULL; stream = stream->next) {
+    for (struct stream *stream = world->fabric->streams; stream != nullptr; stream = stream->next) {
         for (unsigned side = 0; side < 2; side++) {
             if (stream->ends[side].stalled) {
                 sim_stream_kick(&stream->ends[side]);
@@ -298,7 +298,7 @@ bool sim_network_cut(struct sim_world *world, enum sim_cut how)
 
 void sim_network_end_silent(struct sim_world *world)
 {
-    for (struct stream *stream = world->fabric->streams; stream != NULL; stream = stream->next) {
+    for (struct stream *stream = world->fabric->streams; stream != nullptr; stream = stream->next) {
         for (unsigned side = 0; side < 2 && stream->silent; side++) {
             sim_stream_drop_pieces(&stream->ends[side]);
             sim_stream_end_with(&stream->ends[side], CONNECTION_RESET, 0);
@@ -313,7 +313,7 @@ void sim_network_garble(struct sim_world *world)
 
 void sim_network_print(const struct sim_world *world)
 {
-    for (const struct stream *stream = world->fabric->streams; stream != NULL; stream = stream->next) {
+    for (const struct stream *stream = world->fabric->streams; stream != nullptr; stream = stream->next) {
         (void)fprintf(stderr, "stream %llu%s:", (unsigned long long)stream->number, stream->silent ? " (silent)" : "");
         for (unsigned side = 0; side < 2; side++) {
             const struct connection *end = &stream->ends[side];
@@ -321,7 +321,7 @@ void sim_network_print(const struct sim_world *world)
                 stderr,
                 " %s open %d held %d gone %d stalled %d ending %d on wire %zu unread %zu arrival %d time-out %d;",
                 end->node->name, end->open, end->held, end->gone, end->stalled, (int)end->ending, end->on_wire,
-                end->in.len, end->arrival != NULL, end->timeout != NULL);
+                end->in.len, end->arrival != nullptr, end->timeout != nullptr);
         }
         (void)fprintf(stderr, "\n");
     }

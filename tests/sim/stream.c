@@ -28,20 +28,20 @@ uint64_t sim_stream_latency_ns(struct sim_fabric *fabric, const struct line *lin
 
 void sim_stream_drop_pieces(struct connection *connection)
 {
-    while (connection->first != NULL) {
+    while (connection->first != nullptr) {
         struct piece *piece = connection->first;
         connection->first = piece->next;
         free(piece->bytes);
         free(piece);
     }
-    connection->last = NULL;
+    connection->last = nullptr;
     connection->on_wire = 0;
 }
 
 static void cancel(struct connection *connection, struct sim_event **event)
 {
     sim_cancel(connection->stream->fabric->world, *event);
-    *event = NULL;
+    *event = nullptr;
 }
 
 void sim_stream_cancel_process_events(struct connection *connection)
@@ -73,12 +73,12 @@ void sim_stream_release(struct stream *stream)
     sim_cancel(fabric->world, stream->dial);
     end_free(&stream->ends[0]);
     end_free(&stream->ends[1]);
-    if (stream->previous != NULL) {
+    if (stream->previous != nullptr) {
         stream->previous->next = stream->next;
     } else {
         fabric->streams = stream->next;
     }
-    if (stream->next != NULL) {
+    if (stream->next != nullptr) {
         stream->next->previous = stream->previous;
     }
     fabric->n_streams--;
@@ -88,7 +88,7 @@ void sim_stream_release(struct stream *stream)
 struct stream *sim_stream_new(struct sim_fabric *fabric, struct sim_node *from, struct sim_node *to)
 {
     struct stream *stream = calloc(1, sizeof *stream);
-    CHECK(stream != NULL);
+    CHECK(stream != nullptr);
     stream->fabric = fabric;
     stream->number = fabric->next_number++;
     for (unsigned side = 0; side < 2; side++) {
@@ -99,7 +99,7 @@ struct stream *sim_stream_new(struct sim_fabric *fabric, struct sim_node *from, 
     }
     stream->ends[1].gone = true; /* until a dial reaches a listener */
     stream->next = fabric->streams;
-    if (fabric->streams != NULL) {
+    if (fabric->streams != nullptr) {
         fabric->streams->previous = stream;
     }
     fabric->streams = stream;
@@ -112,7 +112,7 @@ struct stream *sim_stream_new(struct sim_fabric *fabric, struct sim_node *from, 
 static void tell_closed(void *arg)
 {
     struct connection *connection = arg;
-    connection->closed = NULL;
+    connection->closed = nullptr;
     connection->gone = true;
     connection->held = false;
     sim_stream_cancel_process_events(connection);
@@ -123,7 +123,7 @@ static void tell_closed(void *arg)
     if (sim_stream_other_end(connection)->stalled) {
         sim_stream_kick(sim_stream_other_end(connection)); /* so that the sender gets a reset */
     }
-    if (handlers != NULL) {
+    if (handlers != nullptr) {
         handlers->closed(handlers_arg, how);
     }
     sim_stream_release(stream);
@@ -131,7 +131,7 @@ static void tell_closed(void *arg)
 
 void sim_stream_end_with(struct connection *connection, enum connection_end how, uint64_t delay_ns)
 {
-    if (connection->gone || connection->closed != NULL) {
+    if (connection->gone || connection->closed != nullptr) {
         return;
     }
     connection->closed_how = how;
@@ -156,7 +156,7 @@ static void keep_alive(void *arg)
 {
     struct connection *connection = arg;
     struct connection *to = sim_stream_other_end(connection);
-    connection->keep_alive = NULL;
+    connection->keep_alive = nullptr;
     if (connection->gone) {
         return;
     }
@@ -169,7 +169,7 @@ static void keep_alive(void *arg)
         sim_stream_end_with(connection, CONNECTION_TIMED_OUT, 0);
     } else {
         connection->keep_alive =
-            sim_schedule(connection->stream->fabric->world, NULL, is_heard ? KEEP_ALIVE_IDLE_NS : SIM_S, SIM_NETWORK,
+            sim_schedule(connection->stream->fabric->world, nullptr, is_heard ? KEEP_ALIVE_IDLE_NS : SIM_S, SIM_NETWORK,
                          keep_alive, connection);
     }
 }
@@ -178,7 +178,7 @@ void sim_stream_opened(struct connection *connection)
 {
     connection->open = true;
     connection->keep_alive =
-        sim_schedule(connection->stream->fabric->world, NULL, KEEP_ALIVE_IDLE_NS, SIM_NETWORK, keep_alive, connection);
+        sim_schedule(connection->stream->fabric->world, nullptr, KEEP_ALIVE_IDLE_NS, SIM_NETWORK, keep_alive, connection);
 }
 
 /* ---- bytes ---- */
@@ -187,7 +187,7 @@ static void hand_over(void *arg)
 {
     struct connection *to = arg;
     struct sim_world *world = to->stream->fabric->world;
-    to->received = NULL;
+    to->received = nullptr;
     if (to->in.len == 0) {
         if (to->in_end) {
             sim_stream_end_with(to, CONNECTION_END_OF_FILE, 0);
@@ -196,7 +196,7 @@ static void hand_over(void *arg)
     }
     size_t len = rng_chance(&world->rng, 900) ? to->in.len : 1 + (size_t)rng_below(&world->rng, to->in.len);
     uint8_t *bytes = malloc(len);
-    CHECK(bytes != NULL);
+    CHECK(bytes != nullptr);
     memcpy(bytes, to->in.base, len);
     memmove(to->in.base, to->in.base + len, to->in.len - len);
     to->in.len -= len;
@@ -211,7 +211,7 @@ static void hand_over(void *arg)
 
 static void want_hand_over(struct connection *to)
 {
-    if (to->received == NULL && to->handlers != NULL && !to->gone) {
+    if (to->received == nullptr && to->handlers != nullptr && !to->gone) {
         to->received = sim_schedule(to->stream->fabric->world, to->node, 0, SIM_RECEIVED, hand_over, to);
     }
 }
@@ -226,8 +226,8 @@ static size_t unsent_bytes(struct connection *from)
 static void tell_drained(void *arg)
 {
     struct connection *connection = arg;
-    connection->drained = NULL;
-    if (!connection->gone && unsent_bytes(connection) == 0 && connection->handlers->drained != NULL) {
+    connection->drained = nullptr;
+    if (!connection->gone && unsent_bytes(connection) == 0 && connection->handlers->drained != nullptr) {
         connection->handlers->drained(connection->arg);
     }
 }
@@ -241,7 +241,7 @@ static void piece_arrives(struct connection *from, struct piece *piece)
         piece->bytes[rng_below(&fabric->world->rng, piece->len)] ^= (uint8_t)(1u << rng_below(&fabric->world->rng, 8));
     }
     from->first = piece->next;
-    from->last = from->first == NULL ? NULL : from->last;
+    from->last = from->first == nullptr ? nullptr : from->last;
     from->on_wire -= piece->len;
     from->progress_ns = fabric->world->now_ns;
     if (!to->gone) {
@@ -269,15 +269,15 @@ static void arrive(void *arg)
     struct connection *from = arg;
     struct connection *to = sim_stream_other_end(from);
     uint64_t now = from->stream->fabric->world->now_ns;
-    from->arrival = NULL;
+    from->arrival = nullptr;
     if (!passes(from)) {
         from->stalled = true;
         return;
     }
-    while (from->first != NULL && from->first->due_ns <= now) {
+    while (from->first != nullptr && from->first->due_ns <= now) {
         piece_arrives(from, from->first);
     }
-    if (from->first == NULL && from->ending == ENDING_FIN) {
+    if (from->first == nullptr && from->ending == ENDING_FIN) {
         from->ending = ENDING_DONE;
         to->in_end = true;
         want_hand_over(to);
@@ -290,7 +290,7 @@ static void check_timeout(void *arg)
     struct connection *from = arg;
     struct sim_fabric *fabric = from->stream->fabric;
     struct sim_world *world = fabric->world;
-    from->timeout = NULL;
+    from->timeout = nullptr;
     bool unacknowledged = from->on_wire > 0 || sim_stream_line(sim_stream_other_end(from))->blocked;
     if (from->gone || !unacknowledged) {
         return;
@@ -299,7 +299,7 @@ static void check_timeout(void *arg)
         sim_stream_end_with(from, CONNECTION_TIMED_OUT, 0);
         return;
     }
-    from->timeout = sim_schedule(world, NULL, from->progress_ns + fabric->user_timeout_ns - world->now_ns, SIM_NETWORK,
+    from->timeout = sim_schedule(world, nullptr, from->progress_ns + fabric->user_timeout_ns - world->now_ns, SIM_NETWORK,
                                  check_timeout, from);
 }
 
@@ -307,12 +307,12 @@ void sim_stream_kick(struct connection *from)
 {
     struct sim_world *world = from->stream->fabric->world;
     from->stalled = false;
-    if (from->arrival == NULL && (from->first != NULL || from->ending == ENDING_FIN)) {
-        uint64_t due = from->first != NULL ? from->first->due_ns : from->last_due;
+    if (from->arrival == nullptr && (from->first != nullptr || from->ending == ENDING_FIN)) {
+        uint64_t due = from->first != nullptr ? from->first->due_ns : from->last_due;
         from->arrival =
-            sim_schedule(world, NULL, due > world->now_ns ? due - world->now_ns : 0, SIM_NETWORK, arrive, from);
+            sim_schedule(world, nullptr, due > world->now_ns ? due - world->now_ns : 0, SIM_NETWORK, arrive, from);
     }
-    if (from->drained != NULL || from->gone || from->handlers == NULL || unsent_bytes(from) > 0) {
+    if (from->drained != nullptr || from->gone || from->handlers == nullptr || unsent_bytes(from) > 0) {
         return;
     }
     if (from->waited) {
@@ -331,15 +331,15 @@ void sim_stream_send(struct connection *from, const void *bytes, size_t len)
     }
     struct line *line = sim_stream_line(from);
     struct piece *piece = calloc(1, sizeof *piece);
-    CHECK(piece != NULL);
+    CHECK(piece != nullptr);
     piece->bytes = malloc(len);
-    CHECK(piece->bytes != NULL);
+    CHECK(piece->bytes != nullptr);
     memcpy(piece->bytes, bytes, len);
     piece->len = len;
     uint64_t sent = (from->last_due > now ? from->last_due : now) + len * line->ns_per_byte;
     uint64_t due = now + sim_stream_latency_ns(fabric, line) + len * line->ns_per_byte;
     piece->due_ns = from->last_due = due > sent ? due : sent;
-    if (from->first == NULL) {
+    if (from->first == nullptr) {
         from->first = piece;
         from->progress_ns = now;
     } else {
@@ -347,8 +347,8 @@ void sim_stream_send(struct connection *from, const void *bytes, size_t len)
     }
     from->last = piece;
     from->on_wire += len;
-    if (from->timeout == NULL) {
-        from->timeout = sim_schedule(fabric->world, NULL, fabric->user_timeout_ns, SIM_NETWORK, check_timeout, from);
+    if (from->timeout == nullptr) {
+        from->timeout = sim_schedule(fabric->world, nullptr, fabric->user_timeout_ns, SIM_NETWORK, check_timeout, from);
     }
     if (unsent_bytes(from) > 0) {
         from->waited = true;
@@ -387,12 +387,12 @@ void sim_stream_leave(struct connection *connection, bool reset)
         return;
     }
     size_t kept = 0;
-    for (struct piece *piece = connection->first; piece != NULL; piece = piece->next) {
+    for (struct piece *piece = connection->first; piece != nullptr; piece = piece->next) {
         kept += piece->len;
-        if (kept > connection->stream->fabric->window && piece->next != NULL) {
+        if (kept > connection->stream->fabric->window && piece->next != nullptr) {
             struct connection rest = {.first = piece->next};
             sim_stream_drop_pieces(&rest);
-            piece->next = NULL;
+            piece->next = nullptr;
             connection->last = piece;
             connection->on_wire = kept;
             break;

@@ -7,13 +7,13 @@ static struct cluster *tapped; /* global, because the wrappers take no context a
 
 void tap_open(struct cluster *cluster)
 {
-    CHECK(tapped == NULL);
+    CHECK(tapped == nullptr);
     tapped = cluster;
 }
 
 void tap_close(void)
 {
-    tapped = NULL;
+    tapped = nullptr;
 }
 
 /* Whether the audit should see this table's changes. A doomed process is ignored, because its actions have no
@@ -25,7 +25,7 @@ static bool is_heard(const struct lock_table *table)
     }
     for (unsigned i = 0; i < MEMBERS; i++) {
         const struct member *member = &tapped->members[i];
-        if (member->replica != NULL && replica_table(member->replica) == table) {
+        if (member->replica != nullptr && replica_table(member->replica) == table) {
             return !member->node->doomed;
         }
     }
@@ -68,7 +68,7 @@ bool __wrap_lock_table_refuses(struct lock_table *table, const struct apply_cont
                                const struct acquire_command *command, struct outcome *outcome)
 {
     bool is_refused = __real_lock_table_refuses(table, context, command, outcome);
-    if (is_refused && outcome != NULL && is_heard(table)) {
+    if (is_refused && outcome != nullptr && is_heard(table)) {
         audit_unlogged(tapped->audit, table, context, &(struct command){.kind = COMMAND_ACQUIRE, .acquire = *command},
                        outcome);
     }
@@ -84,7 +84,7 @@ bool __wrap_lock_table_heartbeat_is_unchanged(const struct lock_table *table, co
 {
     bool is_unchanged = __real_lock_table_heartbeat_is_unchanged(table, command, outcome);
     if (is_unchanged && is_heard(table)) {
-        audit_unlogged(tapped->audit, table, NULL, &(struct command){.kind = COMMAND_HEARTBEAT, .heartbeat = *command},
+        audit_unlogged(tapped->audit, table, nullptr, &(struct command){.kind = COMMAND_HEARTBEAT, .heartbeat = *command},
                        outcome);
     }
     return is_unchanged;

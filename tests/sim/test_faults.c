@@ -79,8 +79,8 @@ static void list_may_become_empty(void **state)
 {
     (void)state;
     uint32_t numbers[] = {1, 2, 3, 4, 5};
-    assert_int_equal(shrink(numbers, 5, needs_nothing, NULL), 0);
-    assert_int_equal(shrink(numbers, 0, needs_nothing, NULL), 0);
+    assert_int_equal(shrink(numbers, 5, needs_nothing, nullptr), 0);
+    assert_int_equal(shrink(numbers, 0, needs_nothing, nullptr), 0);
 }
 
 /* ---- choosing faults ---- */
@@ -99,8 +99,8 @@ static void choice_is_parsed(void **state)
     assert_false(fault_choice_has(&choice, 4999));
     assert_true(fault_choice_parse(&choice, ""));
     assert_false(fault_choice_has(&choice, 2000));
-    assert_true(fault_choice_has(NULL, 2000));
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    assert_true(fault_choice_has(nullptr, 2000));
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         assert_false(fault_choice_parse(&choice, wrong[i]));
     }
 }
@@ -172,5 +172,5 @@ int main(void)
         cmocka_unit_test(fault_randomness_is_independent_of_earlier_draws),
         cmocka_unit_test(fault_is_listed_once_with_all_it_does),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -185,7 +185,7 @@ static void write_is_done(struct disk_write *write, enum error error, int os_err
     submitted->error = error;
 }
 
-static _Alignas(4096) uint8_t blocks[4][LIMIT_BLOCK_BYTES];
+static alignas(4096) uint8_t blocks[4][LIMIT_BLOCK_BYTES];
 
 static void submit(struct machine *machine, struct disk_file *file, unsigned block, struct submitted *submitted)
 {
@@ -406,7 +406,7 @@ static void closed(void *arg, enum connection_end how)
 {
     struct end *end = arg;
     end->link->closed[end->side] = (int)how;
-    end->link->ends[end->side] = NULL;
+    end->link->ends[end->side] = nullptr;
 }
 
 static const struct connection_handlers handlers = {.opened = opened, .received = received, .closed = closed};
@@ -433,7 +433,7 @@ static void link_open(struct link *link, uint64_t seed, bool listening)
     buffer_init(&link->got);
     if (listening) {
         struct network *network = &link->nodes[1]->network;
-        assert_int_equal(network->listen(network->impl, "n2", 1, accepted, link, &link->listener, NULL), ERROR_NONE);
+        assert_int_equal(network->listen(network->impl, "n2", 1, accepted, link, &link->listener, nullptr), ERROR_NONE);
     }
     struct network *network = &link->nodes[0]->network;
     link->ends[0] = network->dial(network->impl, "n2", 1, &handlers, &ends[0]);
@@ -447,7 +447,7 @@ static void nothing(void *arg)
 static void link_run(struct link *link, uint64_t ns)
 {
     uint64_t until = link->world.now_ns + ns;
-    (void)sim_schedule(&link->world, NULL, ns, SIM_SCENARIO, nothing, NULL);
+    (void)sim_schedule(&link->world, nullptr, ns, SIM_SCENARIO, nothing, nullptr);
     while (link->world.now_ns < until && sim_step(&link->world)) {
     }
 }
@@ -652,8 +652,8 @@ static void postponed_events_run_at_once_when_a_pause_ends_early(void **state)
     uint64_t began = machine.world.now_ns;
     loop_timer_start(&machine.node->loop, timer, 50);
     sim_node_pause(machine.node, 10 * SIM_S);
-    (void)sim_schedule(&machine.world, NULL, SIM_S / 2, SIM_SCENARIO, pause_longer, machine.node);
-    (void)sim_schedule(&machine.world, NULL, SIM_S, SIM_SCENARIO, resume_now, machine.node);
+    (void)sim_schedule(&machine.world, nullptr, SIM_S / 2, SIM_SCENARIO, pause_longer, machine.node);
+    (void)sim_schedule(&machine.world, nullptr, SIM_S, SIM_SCENARIO, resume_now, machine.node);
     assert_true(sim_step(&machine.world));
     assert_true(sim_step(&machine.world));
     assert_true(sim_step(&machine.world));
@@ -684,5 +684,5 @@ int main(void)
         cmocka_unit_test(a_paused_node_runs_nothing_until_it_goes_on),
         cmocka_unit_test(postponed_events_run_at_once_when_a_pause_ends_early),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -17,7 +17,7 @@ static uint64_t pick(struct rng *rng, const uint64_t *values, size_t n)
 {
     return values[rng_below(rng, n)];
 }
-#define PICK(rng, values) pick(rng, values, sizeof(values) / sizeof(values)[0])
+#define PICK(rng, values) pick(rng, values, _Countof(values))
 
 #define NOBODYS_TOKEN (1ull << 52)
 
@@ -34,7 +34,7 @@ void workload_open(struct cluster *cluster)
 struct sending *sending_new(enum contract_kind kind)
 {
     struct sending *sending = calloc(1, sizeof *sending);
-    CHECK(sending != NULL);
+    CHECK(sending != nullptr);
     sending->users = 1;
     sending->command.kind = kind;
     return sending;
@@ -55,14 +55,14 @@ struct sending *sending_use(struct sending *sending)
 
 void sending_drop(struct sending *sending)
 {
-    if (sending != NULL && --sending->users == 0) {
+    if (sending != nullptr && --sending->users == 0) {
         free(sending);
     }
 }
 
 static unsigned schedule_of(const struct sending *sending)
 {
-    return (unsigned)strtoul(strrchr(sending->command.name, '-') + 1, NULL, 10);
+    return (unsigned)strtoul(strrchr(sending->command.name, '-') + 1, nullptr, 10);
 }
 
 /* ---- acquire ---- */

@@ -125,7 +125,7 @@ static void heap_add(struct sim_world *world, struct sim_event *event)
     if (world->n_events == world->events_capacity) {
         world->events_capacity = world->events_capacity == 0 ? 256 : world->events_capacity * 2;
         world->heap = realloc(world->heap, world->events_capacity * sizeof(struct sim_event *));
-        CHECK(world->heap != NULL);
+        CHECK(world->heap != nullptr);
     }
     event->place = world->n_events++;
     heap_up(world, event);
@@ -135,7 +135,7 @@ struct sim_event *sim_schedule(struct sim_world *world, struct sim_node *node, u
                                enum sim_event_kind kind, void (*run)(void *arg), void *arg)
 {
     struct sim_event *event = malloc(sizeof *event);
-    CHECK(event != NULL);
+    CHECK(event != nullptr);
     *event = (struct sim_event){.at_ns = world->now_ns + delay_ns,
                                 .number = world->next_number++,
                                 .kind = kind,
@@ -148,7 +148,7 @@ struct sim_event *sim_schedule(struct sim_world *world, struct sim_node *node, u
 
 void sim_cancel(struct sim_world *world, struct sim_event *event)
 {
-    if (event != NULL) {
+    if (event != nullptr) {
         heap_take(world, event);
         free(event);
     }
@@ -164,7 +164,7 @@ bool sim_step(struct sim_world *world)
 {
     while (world->n_events > 0) {
         struct sim_event *event = world->heap[0];
-        if (event->node != NULL && event->node->busy_until > event->at_ns) {
+        if (event->node != nullptr && event->node->busy_until > event->at_ns) {
             event->at_ns = event->node->busy_until;
             event->is_held = true;
             heap_down(world, event);
@@ -180,7 +180,7 @@ bool sim_step(struct sim_world *world)
         world->current = event->node;
         free(event);
         run(arg);
-        world->current = NULL;
+        world->current = nullptr;
         return true;
     }
     return false;
@@ -225,7 +225,7 @@ void sim_world_close(struct sim_world *world)
 struct sim_node *sim_node_open(struct sim_world *world, const char *name, bool alone)
 {
     struct sim_node *node = calloc(1, sizeof *node);
-    CHECK(node != NULL);
+    CHECK(node != nullptr);
     node->world = world;
     node->powered = true;
     (void)snprintf(node->name, sizeof node->name, "%s", name);
@@ -241,7 +241,7 @@ struct sim_node *sim_node_open(struct sim_world *world, const char *name, bool a
     if (!alone) {
         node->index = (unsigned)world->n_nodes;
         world->nodes = realloc(world->nodes, (world->n_nodes + 1) * sizeof(struct sim_node *));
-        CHECK(world->nodes != NULL);
+        CHECK(world->nodes != nullptr);
         world->nodes[world->n_nodes++] = node;
         sim_network_init(node);
     }
@@ -251,7 +251,7 @@ struct sim_node *sim_node_open(struct sim_world *world, const char *name, bool a
 void sim_node_close(struct sim_node *node)
 {
     CHECK(!node->running);
-    if (node->disk != NULL) {
+    if (node->disk != nullptr) {
         sim_disk_close(node->disk);
     }
     free(node);
@@ -259,7 +259,7 @@ void sim_node_close(struct sim_node *node)
 
 void sim_node_start(struct sim_node *node)
 {
-    CHECK(!node->running && node->powered && node->disk != NULL);
+    CHECK(!node->running && node->powered && node->disk != nullptr);
     node->running = true;
     node->doomed = false;
     node->busy_until = 0;

@@ -17,18 +17,18 @@ enum { INCLUDES_MAX = 4, LINE_BYTES = 1024, GROUPS_MAX = 1024 };
 /* Returns the next line of `file` that is neither blank nor a comment, or NULL at the end. `file` may be NULL. */
 static char *next_line(FILE *file, char line[LINE_BYTES])
 {
-    while (file != NULL && fgets(line, LINE_BYTES, file) != NULL) {
+    while (file != nullptr && fgets(line, LINE_BYTES, file) != nullptr) {
         line[strcspn(line, "#\n")] = 0;
         if (line[strspn(line, SEPARATORS)] != 0) {
             return line + strspn(line, SEPARATORS);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void close_file(FILE *file)
 {
-    if (file != NULL) {
+    if (file != nullptr) {
         (void)fclose(file);
     }
 }
@@ -46,7 +46,7 @@ static bool is_in_group(const char *user, const char *word)
     (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(word, ")"), word);
     const struct group *group = getgrnam(name);
     const struct passwd *account = getpwnam(user);
-    if (group == NULL || account == NULL) {
+    if (group == nullptr || account == nullptr) {
         return false;
     }
     gid_t wanted = group->gr_gid;
@@ -64,15 +64,15 @@ static bool is_in_group(const char *user, const char *word)
 static enum match match_list(char *list, const char *user)
 {
     enum match match = MATCH_NO;
-    for (const char *word; (word = strsep(&list, SEPARATORS)) != NULL;) {
+    for (const char *word; (word = strsep(&list, SEPARATORS)) != nullptr;) {
         if (strcasecmp(word, "EXCEPT") == 0) {
             enum match exception = match_list(list, user);
             return exception == MATCH_NO ? match : exception == MATCH_YES ? MATCH_NO : MIN(match, MATCH_PERHAPS);
         }
         if (strcasecmp(word, "ALL") == 0 ||
-            (user != NULL ? strcmp(word, user) == 0 : strcasecmp(word, "LOCAL") == 0 || strcmp(word, "cron") == 0)) {
+            (user != nullptr ? strcmp(word, user) == 0 : strcasecmp(word, "LOCAL") == 0 || strcmp(word, "cron") == 0)) {
             match = MATCH_YES;
-        } else if (user != NULL ? strchr(word, '@') != NULL || is_in_group(user, word) : strcmp(word, "crond") == 0) {
+        } else if (user != nullptr ? strchr(word, '@') != nullptr || is_in_group(user, word) : strcmp(word, "crond") == 0) {
             match = MAX(match, MATCH_PERHAPS);
         }
     }
@@ -83,17 +83,17 @@ static enum match match_list(char *list, const char *user)
 static bool rules_may_deny(const char *user)
 {
     glob_t paths = {0};
-    (void)glob("/etc/security/access.conf", 0, NULL, &paths);
-    (void)glob("/etc/security/access.d/*.conf", GLOB_APPEND, NULL, &paths);
+    (void)glob("/etc/security/access.conf", 0, nullptr, &paths);
+    (void)glob("/etc/security/access.d/*.conf", GLOB_APPEND, nullptr, &paths);
     bool is_allowed = false;
     bool may_deny = false;
     for (size_t i = 0; i < paths.gl_pathc; i++) {
         FILE *file = fopen(paths.gl_pathv[i], "re");
         char line[LINE_BYTES];
-        for (char *rest; !is_allowed && !may_deny && (rest = next_line(file, line)) != NULL;) {
+        for (char *rest; !is_allowed && !may_deny && (rest = next_line(file, line)) != nullptr;) {
             char sign = strsep(&rest, ":")[0];
             enum match of_user = match_list(strsep(&rest, ":"), user);
-            enum match of_origin = match_list(rest, NULL);
+            enum match of_origin = match_list(rest, nullptr);
             is_allowed = sign == '+' && of_user == MATCH_YES && of_origin == MATCH_YES;
             may_deny = sign == '-' && of_user != MATCH_NO && of_origin != MATCH_NO;
         }
@@ -109,26 +109,26 @@ static bool has_time_rules(void)
 {
     char line[LINE_BYTES];
     FILE *file = fopen("/etc/security/time.conf", "re");
-    bool has_rule = next_line(file, line) != NULL;
+    bool has_rule = next_line(file, line) != nullptr;
     close_file(file);
     return has_rule;
 }
 
 static bool module_may_deny(const char *line, const char *user)
 {
-    if (strstr(line, "pam_access.so") != NULL) {
-        return strstr(line, "accessfile=") != NULL || strstr(line, "sep=") != NULL || rules_may_deny(user);
+    if (strstr(line, "pam_access.so") != nullptr) {
+        return strstr(line, "accessfile=") != nullptr || strstr(line, "sep=") != nullptr || rules_may_deny(user);
     }
-    return strstr(line, "pam_listfile.so") != NULL || (strstr(line, "pam_time.so") != NULL && has_time_rules());
+    return strstr(line, "pam_listfile.so") != nullptr || (strstr(line, "pam_time.so") != nullptr && has_time_rules());
 }
 
 static bool service_may_deny(const char *service, const char *user, int depth)
 {
     char line[LINE_BYTES];
     (void)snprintf(line, sizeof line, "%s%s", service[0] == '/' ? "" : "/etc/pam.d/", service);
-    FILE *file = depth <= INCLUDES_MAX ? fopen(line, "re") : NULL;
+    FILE *file = depth <= INCLUDES_MAX ? fopen(line, "re") : nullptr;
     bool may_deny = false;
-    for (const char *text; !may_deny && (text = next_line(file, line)) != NULL;) {
+    for (const char *text; !may_deny && (text = next_line(file, line)) != nullptr;) {
         char other[256];
         if (sscanf(text, "@include %255s", other) == 1 || sscanf(text, "account include %255s", other) == 1 ||
             sscanf(text, "account substack %255s", other) == 1) {

@@ -25,7 +25,7 @@ static struct bytes bytes_read(const char *path)
 {
     struct bytes bytes = {system_require(malloc(FILE_BYTES_MAX + 1)), 0};
     FILE *file = fopen(path, "re");
-    if (file != NULL) {
+    if (file != nullptr) {
         bytes.len = fread(bytes.base, 1, FILE_BYTES_MAX, file);
         (void)fclose(file);
     }
@@ -37,12 +37,12 @@ static struct bytes bytes_read(const char *path)
 static const char *bytes_find(struct bytes bytes, const char *text)
 {
     const char *found = memmem(bytes.base, bytes.len, text, strlen(text));
-    return found != NULL ? found + strlen(text) : NULL;
+    return found != nullptr ? found + strlen(text) : nullptr;
 }
 
 static const char *after(const char *text, const char *prefix)
 {
-    return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
+    return strncmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : nullptr;
 }
 
 static bool is_same_file(const char *path, const char *other_path)
@@ -59,15 +59,15 @@ static long debian_revision(void)
 {
     char line[128] = "";
     FILE *output = tmpfile();
-    if (output != NULL) {
-        (void)system_run_into((const char *[]){"sh", "-c", "dpkg-query --show cron 2>&1", NULL}, output);
+    if (output != nullptr) {
+        (void)system_run_into((const char *[]){"sh", "-c", "dpkg-query --show cron 2>&1", nullptr}, output);
         if (fseek(output, 0, SEEK_SET) == 0) {
             line[fread(line, 1, sizeof line - 1, output)] = 0;
         }
         (void)fclose(output);
     }
     const char *revision = after(line, "cron\t3.0pl1-");
-    return revision != NULL ? strtol(revision, NULL, 10) : 0;
+    return revision != nullptr ? strtol(revision, nullptr, 10) : 0;
 }
 
 /* Recognizes Debian's cron or cronie by strings in the executable at `path`, and sets its kind, spool and features.
@@ -76,14 +76,14 @@ static bool identify(struct daemon *cron, const char *path)
 {
     struct bytes program = bytes_read(path);
     const char *cronie_minor = bytes_find(program, "cronie 1.");
-    if (cronie_minor != NULL) {
+    if (cronie_minor != nullptr) {
         cron->kind = DAEMON_CRONIE;
-        cron->spool = bytes_find(program, "/var/spool/cron/crontabs") != NULL ? "/var/spool/cron/crontabs/"
-                      : bytes_find(program, "/var/spool/cron/tabs") != NULL   ? "/var/spool/cron/tabs/"
+        cron->spool = bytes_find(program, "/var/spool/cron/crontabs") != nullptr ? "/var/spool/cron/crontabs/"
+                      : bytes_find(program, "/var/spool/cron/tabs") != nullptr   ? "/var/spool/cron/tabs/"
                                                                               : "/var/spool/cron/";
         cron->takes_empty_values = true;
-        cron->takes_mail_option = strtol(cronie_minor, NULL, 10) >= 7;
-    } else if (bytes_find(program, "Syntax error, this crontab file will be ignored") != NULL) {
+        cron->takes_mail_option = strtol(cronie_minor, nullptr, 10) >= 7;
+    } else if (bytes_find(program, "Syntax error, this crontab file will be ignored") != nullptr) {
         cron->kind = DAEMON_DEBIAN;
         cron->spool = "/var/spool/cron/crontabs/";
         cron->takes_empty_values = debian_revision() >= DEBIAN_WITH_EMPTY_VALUES;
@@ -96,7 +96,7 @@ static bool identify(struct daemon *cron, const char *path)
 
 bool daemon_has_flag(const struct daemon *cron, char letter)
 {
-    return strchr(cron->flags, letter) != NULL;
+    return strchr(cron->flags, letter) != nullptr;
 }
 
 /* Records one argument or environment entry of the daemon, if it is an option, PATH or TZ. TZ is also set in this
@@ -105,14 +105,14 @@ static void add_word(struct daemon *cron, const char *word)
 {
     const char *path = after(word, "PATH=");
     const char *zone = after(word, "TZ=");
-    if (path != NULL) {
+    if (path != nullptr) {
         if (snprintf(cron->path, sizeof cron->path, "%s", path) >= (int)sizeof cron->path || !text_is_plain(path)) {
             cron->doubt = "can't tell cron's PATH";
         }
-    } else if (zone != NULL) {
+    } else if (zone != nullptr) {
         cron->has_own_zone = setenv("TZ", zone, 1) == 0;
     } else if (word[0] == '-') {
-        for (const char *at = word + 1; isalpha((unsigned char)*at) && strchr("Lmx", at[-1]) == NULL; at++) {
+        for (const char *at = word + 1; isalpha((unsigned char)*at) && strchr("Lmx", at[-1]) == nullptr; at++) {
             size_t used = strlen(cron->flags);
             (void)snprintf(cron->flags + used, sizeof cron->flags - used, "%c", *at);
         }
@@ -132,7 +132,7 @@ static void add_words_of_process(struct daemon *cron, const char *path)
 static void add_words_of_file(struct daemon *cron, const char *path)
 {
     char *text = bytes_read(path).base;
-    for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL;) {
+    for (char *rest = text, *line; (line = strsep(&rest, "\n")) != nullptr;) {
         char *end = line;
         for (const char *at = line; *at != 0 && *at != '#'; at++) {
             if (*at != '"' && *at != '\'') {
@@ -140,9 +140,9 @@ static void add_words_of_file(struct daemon *cron, const char *path)
             }
         }
         *end = 0;
-        for (const char *word; (word = strsep(&line, " \t")) != NULL;) {
-            bool is_list = after(word, "Environment=") != NULL || after(word, "EXTRA_OPTS=") != NULL ||
-                           after(word, "CRONDARGS=") != NULL;
+        for (const char *word; (word = strsep(&line, " \t")) != nullptr;) {
+            bool is_list = after(word, "Environment=") != nullptr || after(word, "EXTRA_OPTS=") != nullptr ||
+                           after(word, "CRONDARGS=") != nullptr;
             add_word(cron, is_list ? strchr(word, '=') + 1 : word);
         }
     }
@@ -159,8 +159,8 @@ static bool read_process(struct daemon *cron, const char *directory)
     char path[64];
     (void)snprintf(path, sizeof path, "%s/status", directory);
     char *status = bytes_read(path).base;
-    bool is_cron = (after(status, "Name:\tcron\n") != NULL || after(status, "Name:\tcrond\n") != NULL) &&
-                   strstr(status, "\nUid:\t0\t0\t") != NULL;
+    bool is_cron = (after(status, "Name:\tcron\n") != nullptr || after(status, "Name:\tcrond\n") != nullptr) &&
+                   strstr(status, "\nUid:\t0\t0\t") != nullptr;
     free(status);
     (void)snprintf(path, sizeof path, "%s/root/etc", directory);
     is_cron = is_cron && is_same_file(path, "/etc");
@@ -194,13 +194,13 @@ static void read_configuration(struct daemon *cron)
         cron->doubt = "cron runs nothing: its unit is masked";
     }
     const char *const directories[] = {"/usr/lib", "/lib"};
-    for (size_t i = 0; i < sizeof directories / sizeof directories[0] && access(path, F_OK) != 0; i++) {
+    for (size_t i = 0; i < _Countof(directories) && access(path, F_OK) != 0; i++) {
         (void)snprintf(path, sizeof path, "%s/systemd/system/%s.service", directories[i], name);
     }
     add_words_of_file(cron, path);
     glob_t drop_ins = {0};
     (void)snprintf(path, sizeof path, "/etc/systemd/system/%s.service.d/*.conf", name);
-    (void)glob(path, 0, NULL, &drop_ins);
+    (void)glob(path, 0, nullptr, &drop_ins);
     for (size_t i = 0; i < drop_ins.gl_pathc; i++) {
         add_words_of_file(cron, drop_ins.gl_pathv[i]);
     }
@@ -211,18 +211,18 @@ static void read_configuration(struct daemon *cron)
 static void read_installation(struct daemon *cron)
 {
     static const char *const programs[] = {"/usr/sbin/cron", "/usr/sbin/crond", "/usr/bin/crond", "/sbin/crond"};
-    const char *found = NULL;
-    for (size_t i = 0; i < sizeof programs / sizeof programs[0]; i++) {
+    const char *found = nullptr;
+    for (size_t i = 0; i < _Countof(programs); i++) {
         if (access(programs[i], F_OK) != 0) {
             continue;
         }
-        if (found != NULL && !is_same_file(found, programs[i])) {
+        if (found != nullptr && !is_same_file(found, programs[i])) {
             cron->doubt = "can't tell which of two crons counts: start it";
             return;
         }
         found = programs[i];
     }
-    if (found == NULL) {
+    if (found == nullptr) {
         cron->doubt = "no cron was found";
     } else if (!identify(cron, found)) {
         cron->doubt = "can't tell what this cron runs: it is neither Debian's nor cronie";
@@ -238,10 +238,10 @@ static void choose_path(struct daemon *cron)
     bool inherits = daemon_has_flag(cron, 'P');
     if (inherits && cron->kind == DAEMON_DEBIAN) {
         char *text = bytes_read("/etc/environment").base;
-        for (char *rest = text, *line; (line = strsep(&rest, "\n")) != NULL;) {
+        for (char *rest = text, *line; (line = strsep(&rest, "\n")) != nullptr;) {
             const char *name;
             const char *value;
-            line += after(line, "export ") != NULL ? strlen("export ") : 0;
+            line += after(line, "export ") != nullptr ? strlen("export ") : 0;
             if (crontab_parse_variable(line, &name, &value) && strcmp(name, "PATH") == 0) {
                 (void)snprintf(cron->path, sizeof cron->path, "%s", value);
             }
@@ -260,7 +260,7 @@ void daemon_find(struct daemon *cron)
 {
     *cron = (struct daemon){.kind = DAEMON_UNKNOWN};
     glob_t processes = {0};
-    (void)glob("/proc/[0-9]*", 0, NULL, &processes);
+    (void)glob("/proc/[0-9]*", 0, nullptr, &processes);
     for (size_t i = 0; !cron->is_running && i < processes.gl_pathc; i++) {
         cron->is_running = read_process(cron, processes.gl_pathv[i]);
     }

@@ -25,84 +25,84 @@ static const char *zone_to_set(const struct daemon *cron, const struct source *s
 {
     const char *variable = source_variable(source, job, "CRON_TZ");
     const char *setting = source_setting(source, job, "timezone");
-    for (const struct crontab_item *item = job; setting != NULL && item > source->crontab.items &&
+    for (const struct crontab_item *item = job; setting != nullptr && item > source->crontab.items &&
                                                 item[-1].kind != CRONTAB_JOB && item[-1].kind != CRONTAB_DISABLED;
          item--) {
         if (item[-1].kind == CRONTAB_SETTING && strcmp(item[-1].name, "timezone") == 0) {
-            return NULL;
+            return nullptr;
         }
     }
-    bool is_needed = variable != NULL && variable[0] != 0
+    bool is_needed = variable != nullptr && variable[0] != 0
                          ? cron->kind == DAEMON_DEBIAN
-                         : setting == NULL && (cron->has_own_zone || receipt_has_agent_with_zone());
-    return !is_needed ? NULL : setting != NULL ? setting : cron->zone[0] != 0 ? cron->zone : NULL;
+                         : setting == nullptr && (cron->has_own_zone || receipt_has_agent_with_zone());
+    return !is_needed ? nullptr : setting != nullptr ? setting : cron->zone[0] != 0 ? cron->zone : nullptr;
 }
 
 char *moved_render(const struct daemon *cron, const struct source *source, const struct crontab_item *job)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t len;
     FILE *out = system_require(open_memstream(&text, &len));
     char *context = source_render_context(source, job);
     (void)fprintf(out, BEFORE_ORIGIN "%s:%d" AFTER_ORIGIN BEFORE_CONTEXT "%016" PRIx64 "\n%s", source->path, job->line,
                   source_hash_context(source, job), context);
     free(context);
-    if (cron->path[0] != 0 && source_variable(source, job, "PATH") == NULL) {
+    if (cron->path[0] != 0 && source_variable(source, job, "PATH") == nullptr) {
         (void)fprintf(out, "PATH=%s\n", cron->path);
     }
     const char *zone = zone_to_set(cron, source, job);
-    if (zone != NULL) {
+    if (zone != nullptr) {
         (void)fprintf(out, "# baton: timezone=%s\n", zone);
     }
     /* `output=labelled` connects the job's output to a pipe. With raw output, its standard error can be the systemd
      * journal's socket, and a command that opens /dev/stderr would then fail. */
-    if (source_setting(source, job, "output") == NULL) {
+    if (source_setting(source, job, "output") == nullptr) {
         (void)fputs("# baton: output=labelled\n", out);
     }
-    if (source_setting(source, job, "job") == NULL && source_setting(source, job, "schedule") == NULL) {
+    if (source_setting(source, job, "job") == nullptr && source_setting(source, job, "schedule") == nullptr) {
         char id[CRONTAB_ID_BYTES];
         source_job_id(source, job, id);
         (void)fprintf(out, "# baton: schedule=%s\n", id);
     }
     const char *rest = source->lines[job->line - 1].text;
-    for (const char *field = job->timetable; field != NULL; field = strchr(field + 1, ' ')) {
+    for (const char *field = job->timetable; field != nullptr; field = strchr(field + 1, ' ')) {
         rest += strspn(rest, " \t");
         rest += strcspn(rest, " \t");
     }
-    (void)fprintf(out, "%s%s%s%.*s\n", job->timetable, source->owner != NULL ? " " : "",
-                  source->owner != NULL ? source->owner : "", (int)strcspn(rest, "\n"), rest);
-    return system_require(fclose(out) == 0 ? text : NULL);
+    (void)fprintf(out, "%s%s%s%.*s\n", job->timetable, source->owner != nullptr ? " " : "",
+                  source->owner != nullptr ? source->owner : "", (int)strcspn(rest, "\n"), rest);
+    return system_require(fclose(out) == 0 ? text : nullptr);
 }
 
 static void parse_origin(struct moved_file *file)
 {
     const char *end = memmem(file->text, strcspn(file->text, "\n"), AFTER_ORIGIN, strlen(AFTER_ORIGIN));
-    const char *colon = end != NULL ? memrchr(file->text, ':', (size_t)(end - file->text)) : NULL;
-    if (colon == NULL || strncmp(file->text, BEFORE_ORIGIN, strlen(BEFORE_ORIGIN)) != 0) {
+    const char *colon = end != nullptr ? memrchr(file->text, ':', (size_t)(end - file->text)) : nullptr;
+    if (colon == nullptr || strncmp(file->text, BEFORE_ORIGIN, strlen(BEFORE_ORIGIN)) != 0) {
         return;
     }
     const char *path = file->text + strlen(BEFORE_ORIGIN);
     file->origin = system_require(strndup(path, (size_t)(colon - path)));
-    file->origin_line = (int)strtol(colon + 1, NULL, 10);
+    file->origin_line = (int)strtol(colon + 1, nullptr, 10);
     file->state = MOVED_ORPHANED;
     if (strncmp(end, AFTER_ORIGIN BEFORE_CONTEXT, strlen(AFTER_ORIGIN BEFORE_CONTEXT)) == 0) {
-        file->context = strtoull(end + strlen(AFTER_ORIGIN BEFORE_CONTEXT), NULL, 16);
+        file->context = strtoull(end + strlen(AFTER_ORIGIN BEFORE_CONTEXT), nullptr, 16);
     }
 }
 
 struct moved_file *moved_read(void)
 {
-    struct moved_file *files = NULL;
+    struct moved_file *files = nullptr;
     glob_t paths = {0};
-    (void)glob(ADOPT_DIRECTORY "/*", 0, NULL, &paths);
+    (void)glob(ADOPT_DIRECTORY "/*", 0, nullptr, &paths);
     for (size_t i = paths.gl_pathc; i-- > 0;) {
         const char *path = paths.gl_pathv[i];
         const char *name = basename(path);
         struct stat status;
         char target[PATH_MAX];
-        bool is_read_by_agent = name[strspn(name, CRONTAB_NAME_CHARACTERS)] == 0 && realpath(path, target) != NULL;
-        char *text = is_read_by_agent ? system_read(target, &status) : NULL;
-        if (text != NULL) {
+        bool is_read_by_agent = name[strspn(name, CRONTAB_NAME_CHARACTERS)] == 0 && realpath(path, target) != nullptr;
+        char *text = is_read_by_agent ? system_read(target, &status) : nullptr;
+        if (text != nullptr) {
             struct moved_file *file = system_require(malloc(sizeof *file));
             *file = (struct moved_file){.next = files, .path = system_require(strdup(path)), .text = text};
             parse_origin(file);
@@ -115,7 +115,7 @@ struct moved_file *moved_read(void)
 
 void moved_free(struct moved_file *files)
 {
-    while (files != NULL) {
+    while (files != nullptr) {
         struct moved_file *file = files;
         files = file->next;
         free(file->origin);
@@ -135,20 +135,20 @@ static struct moved_file *find_file(struct moved_file *files, const struct sourc
     source_job_id(source, job, id);
     const char *suffix = strrchr(id, '-');
     suffix = job->repeats > 0 ? memrchr(id, '-', (size_t)(suffix - id)) : suffix;
-    for (struct moved_file *file = files; file != NULL; file = file->next) {
+    for (struct moved_file *file = files; file != nullptr; file = file->next) {
         if (strcmp(file->path + strlen(file->path) - strlen(suffix), suffix) == 0 &&
-            (file->origin == NULL || strcmp(file->origin, source->path) == 0)) {
+            (file->origin == nullptr || strcmp(file->origin, source->path) == 0)) {
             return file;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void moved_pair(struct moved_file *files, struct source *source)
 {
     for (struct source_line *line = source->lines; line < source->lines + source->line_count; line++) {
-        struct moved_file *file = line->file = line->job != NULL ? find_file(files, source, line->job) : NULL;
-        if (file != NULL) {
+        struct moved_file *file = line->file = line->job != nullptr ? find_file(files, source, line->job) : nullptr;
+        if (file != nullptr) {
             bool is_outdated = file->context != 0 && file->context != source_hash_context(source, line->job);
             file->state = !line->is_moved ? MOVED_TWICE : is_outdated ? MOVED_OUTDATED : MOVED_CURRENT;
         }
@@ -159,8 +159,8 @@ void moved_pair(struct moved_file *files, struct source *source)
  * original still exists, and neither does a file that cron ignores under its new name. */
 static bool is_renamed(const struct moved_file *file, const struct source *source, const struct source_line *line)
 {
-    return source->owner == NULL && rules_reason_to_stay(line, true) == NULL && line->job != NULL &&
-           strstr(file->text, line->job->command) != NULL && access(file->origin, F_OK) != 0;
+    return source->owner == nullptr && rules_reason_to_stay(line, true) == nullptr && line->job != nullptr &&
+           strstr(file->text, line->job->command) != nullptr && access(file->origin, F_OK) != 0;
 }
 
 /* An edit changes a line's hash, so the agent's file no longer pairs with the line and becomes MOVED_ORPHANED. A marked
@@ -171,14 +171,14 @@ bool moved_is_edited(const struct moved_file *files, const struct source *source
     if (!line->is_entry || !line->is_moved) {
         return false;
     }
-    if (line->file != NULL) {
+    if (line->file != nullptr) {
         return line->file->state == MOVED_OUTDATED;
     }
-    while (files != NULL && !(files->state == MOVED_ORPHANED &&
+    while (files != nullptr && !(files->state == MOVED_ORPHANED &&
                               (strcmp(files->origin, source->path) == 0 || is_renamed(files, source, line)))) {
         files = files->next;
     }
-    return files != NULL;
+    return files != nullptr;
 }
 
 static bool is_adopt_at_work(void)
@@ -196,11 +196,11 @@ static bool is_adopt_at_work(void)
  * normally adjacent in the list, so that the origin is read once. */
 static void pair_with_origins(struct moved_file *files)
 {
-    const char *origin = NULL;
-    for (const struct moved_file *file = files; file != NULL; file = file->next) {
-        if (file->origin != NULL && !text_is_same(file->origin, origin)) {
+    const char *origin = nullptr;
+    for (const struct moved_file *file = files; file != nullptr; file = file->next) {
+        if (file->origin != nullptr && !text_is_same(file->origin, origin)) {
             struct source *source = source_read(origin = file->origin);
-            if (source != NULL) {
+            if (source != nullptr) {
                 moved_pair(files, source);
             }
             sources_free(source);
@@ -217,16 +217,16 @@ void moved_describe_stale(char *text, size_t size)
     bool was_at_work = is_adopt_at_work();
     struct moved_file *files = moved_read();
     pair_with_origins(files);
-    const struct moved_file *first = NULL;
+    const struct moved_file *first = nullptr;
     int count = 0;
-    for (const struct moved_file *file = files; file != NULL; file = file->next) {
-        if (file->origin != NULL && file->state != MOVED_CURRENT && count++ == 0) {
+    for (const struct moved_file *file = files; file != nullptr; file = file->next) {
+        if (file->origin != nullptr && file->state != MOVED_CURRENT && count++ == 0) {
             first = file;
         }
     }
-    if (first == NULL || (!was_at_work && !is_adopt_at_work())) {
+    if (first == nullptr || (!was_at_work && !is_adopt_at_work())) {
         text[0] = 0;
-        if (first != NULL) {
+        if (first != nullptr) {
             (void)snprintf(text, size,
                            "The line that was moved from %.300s:%d %s%s. On that host, `baton adopt` lists the "
                            "differences, and `baton adopt --sync` makes the agent follow cron's files.",

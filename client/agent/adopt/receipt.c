@@ -41,11 +41,11 @@ bool receipts_are_expected(const char *const *paths)
 {
     char real[PATH_MAX];
     char own[PATH_MAX];
-    while (*paths != NULL && strcmp(*paths, ADOPT_DIRECTORY) != 0 &&
-           (realpath(*paths, real) == NULL || realpath(ADOPT_DIRECTORY, own) == NULL || strcmp(real, own) != 0)) {
+    while (*paths != nullptr && strcmp(*paths, ADOPT_DIRECTORY) != 0 &&
+           (realpath(*paths, real) == nullptr || realpath(ADOPT_DIRECTORY, own) == nullptr || strcmp(real, own) != 0)) {
         paths++;
     }
-    return *paths != NULL;
+    return *paths != nullptr;
 }
 
 void receipts_withdraw(struct receipts *receipts)
@@ -61,18 +61,18 @@ void receipts_set(struct receipts *receipts, const char *const *names)
     struct stat status;
     /* The hash includes the inode number, because a directory that has been replaced needs new locks. */
     uint64_t hash = stat(ADOPT_DIRECTORY, &status) == 0 ? status.st_ino : 0;
-    for (const char *const *name = names; *name != NULL; name++) {
+    for (const char *const *name = names; *name != nullptr; name++) {
         hash = crontab_hash(hash, *name);
     }
     int directory = receipts->is_open && hash == receipts->hash ? -1 : directory_open();
     if (directory < 0) {
         return;
     }
-    if (getenv("TZ") != NULL) {
+    if (getenv("TZ") != nullptr) {
         lock(directory, BYTE_OF_ZONE);
     }
     lock(directory, BYTE_OF_AGENT);
-    for (const char *const *name = names; *name != NULL; name++) {
+    for (const char *const *name = names; *name != nullptr; name++) {
         lock(directory, byte_of(*name));
     }
     receipts_withdraw(receipts);

@@ -23,7 +23,7 @@ static void split_lines(struct source *source)
         at += *at == '\n';
         line->len = (int)(at - line->text);
         const char *start = line->text + strspn(line->text, " \t");
-        line->is_entry = strchr("#\r\n", start[0]) == NULL && !syntax_is_variable(start);
+        line->is_entry = strchr("#\r\n", start[0]) == nullptr && !syntax_is_variable(start);
     }
 }
 
@@ -37,7 +37,7 @@ static void blank_if_invalid(struct source *source, const struct source_line *li
     size_t before = at > source->parsed_text ? 1 : 0;
     char *copy = system_require(strndup(at - before, (size_t)line->len + before));
     struct crontab alone;
-    if (!crontab_parse(copy, strlen(copy), source->owner == NULL, &alone)) {
+    if (!crontab_parse(copy, strlen(copy), source->owner == nullptr, &alone)) {
         size_t len = strcspn(at, "\n");
         memset(at, ' ', len);
         if (line->is_entry) {
@@ -58,13 +58,13 @@ static void source_parse(struct source *source)
     for (int i = 0; i < source->line_count; at += source->lines[i++].len) {
         blank_if_invalid(source, &source->lines[i], at);
     }
-    if (!crontab_parse(source->parsed_text, strlen(source->parsed_text), source->owner == NULL, &source->crontab)) {
+    if (!crontab_parse(source->parsed_text, strlen(source->parsed_text), source->owner == nullptr, &source->crontab)) {
         (void)snprintf(source->error, sizeof source->error, "the file is too long for the agent");
     }
     for (size_t i = 0; i < source->crontab.count; i++) {
         const struct crontab_item *item = &source->crontab.items[i];
         struct source_line *line = &source->lines[item->line - 1];
-        line->job = item->kind == CRONTAB_JOB && line->is_entry ? item : NULL;
+        line->job = item->kind == CRONTAB_JOB && line->is_entry ? item : nullptr;
     }
 }
 
@@ -76,10 +76,10 @@ struct source *source_read(const char *path)
     struct source *source = system_require(calloc(1, sizeof *source));
     char target[PATH_MAX];
     source->text = system_read(path, &source->status);
-    source->is_link = source->text == NULL && errno == ELOOP && !is_users && realpath(path, target) != NULL;
-    if (source->text == NULL && (!source->is_link || (source->text = system_read(target, &source->status)) == NULL)) {
+    source->is_link = source->text == nullptr && errno == ELOOP && !is_users && realpath(path, target) != nullptr;
+    if (source->text == nullptr && (!source->is_link || (source->text = system_read(target, &source->status)) == nullptr)) {
         free(source);
-        return NULL;
+        return nullptr;
     }
     (void)snprintf(source->path, sizeof source->path, "%s", path);
     (void)snprintf(source->label, sizeof source->label, "%s%.200s",
@@ -87,7 +87,7 @@ struct source *source_read(const char *path)
                    : is_drop_in ? "cron.d-"
                                 : "",
                    name);
-    source->owner = is_users ? source->path + (name - path) : NULL;
+    source->owner = is_users ? source->path + (name - path) : nullptr;
     source_parse(source);
     return source;
 }
@@ -96,17 +96,17 @@ struct source *sources_read(void)
 {
     static const char *const patterns[] = {"/etc/crontab", "/etc/cron.d/*", "/var/spool/cron/crontabs/*",
                                            "/var/spool/cron/tabs/*", "/var/spool/cron/*"};
-    struct source *sources = NULL;
+    struct source *sources = nullptr;
     struct source **end = &sources;
-    for (size_t i = 0; i < sizeof patterns / sizeof patterns[0]; i++) {
+    for (size_t i = 0; i < _Countof(patterns); i++) {
         glob_t paths = {0};
-        (void)glob(patterns[i], GLOB_MARK, NULL, &paths);
+        (void)glob(patterns[i], GLOB_MARK, nullptr, &paths);
         for (size_t j = 0; j < paths.gl_pathc; j++) {
             const char *path = paths.gl_pathv[j];
             if (basename(path)[0] == 0) {
                 continue;
             }
-            if ((*end = source_read(path)) != NULL) {
+            if ((*end = source_read(path)) != nullptr) {
                 end = &(*end)->next;
             } else {
                 command_complain("%s is skipped: %s", path,
@@ -120,7 +120,7 @@ struct source *sources_read(void)
 
 void sources_free(struct source *sources)
 {
-    while (sources != NULL) {
+    while (sources != nullptr) {
         struct source *source = sources;
         sources = source->next;
         free(source->crontab.items);
@@ -133,7 +133,7 @@ void sources_free(struct source *sources)
 
 const char *source_user(const struct source *source, const struct crontab_item *job)
 {
-    return source->owner != NULL ? source->owner : job->user;
+    return source->owner != nullptr ? source->owner : job->user;
 }
 
 /* Derives the id of a moved job. The file's label is hashed along with the user, so that identical lines in different
@@ -149,7 +149,7 @@ void source_job_id(const struct source *source, const struct crontab_item *job, 
 
 char *source_render(const struct source *source, bool has_marks)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t len;
     FILE *out = system_require(open_memstream(&text, &len));
     for (int i = 0; i < source->line_count; i++) {
@@ -157,7 +157,7 @@ char *source_render(const struct source *source, bool has_marks)
         (void)fprintf(out, "%s%.*s", has_marks && (line->is_moved || line->is_chosen) ? ADOPT_MARK : "", line->len,
                       line->text);
     }
-    return system_require(fclose(out) == 0 ? text : NULL);
+    return system_require(fclose(out) == 0 ? text : nullptr);
 }
 
 /* Whether `item` is a variable or setting that applies to `job`. Settings in the crontab of a user other than root
@@ -167,7 +167,7 @@ static bool applies_to(const struct source *source, const struct crontab_item *i
     if (item->kind != CRONTAB_SETTING && item->kind != CRONTAB_DEFAULT) {
         return item->kind == CRONTAB_VARIABLE && item < job;
     }
-    if (source->owner != NULL && strcmp(source->owner, "root") != 0) {
+    if (source->owner != nullptr && strcmp(source->owner, "root") != 0) {
         return false;
     }
     const struct crontab_item *next = item;
@@ -180,7 +180,7 @@ static bool applies_to(const struct source *source, const struct crontab_item *i
 static const char *find_value(const struct source *source, const struct crontab_item *job, const char *name,
                               bool is_variable)
 {
-    const char *value = NULL;
+    const char *value = nullptr;
     for (size_t i = 0; i < source->crontab.count; i++) {
         const struct crontab_item *item = &source->crontab.items[i];
         if ((item->kind == CRONTAB_VARIABLE) == is_variable && applies_to(source, item, job) &&
@@ -203,7 +203,7 @@ const char *source_setting(const struct source *source, const struct crontab_ite
 
 char *source_render_context(const struct source *source, const struct crontab_item *job)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t len;
     FILE *out = system_require(open_memstream(&text, &len));
     const struct crontab_item *items = source->crontab.items;
@@ -213,7 +213,7 @@ char *source_render_context(const struct source *source, const struct crontab_it
             (void)fprintf(out, "%.*s\n", (int)strcspn(line, "\n"), line);
         }
     }
-    return system_require(fclose(out) == 0 ? text : NULL);
+    return system_require(fclose(out) == 0 ? text : nullptr);
 }
 
 uint64_t source_hash_context(const struct source *source, const struct crontab_item *job)

@@ -37,13 +37,13 @@ bool syntax_is_variable(const char *line)
 static enum reading compare_variable(const struct daemon *cron, const char *line)
 {
     const char *value = skip_blanks(strchr(line, '=') + 1);
-    const char *end = is_quote(value[0]) ? strchr(value + 1, value[0]) : NULL;
-    const char *rest = end != NULL ? end + 1 : value;
+    const char *end = is_quote(value[0]) ? strchr(value + 1, value[0]) : nullptr;
+    const char *rest = end != nullptr ? end + 1 : value;
     bool is_at_end = rest[strspn(rest, BLANKS "\r")] == 0;
-    if (is_quote(value[0]) ? end == NULL || !is_at_end : is_at_end && !cron->takes_empty_values) {
+    if (is_quote(value[0]) ? end == nullptr || !is_at_end : is_at_end && !cron->takes_empty_values) {
         return READ_REJECTED;
     }
-    bool is_trimmed = end != NULL && end > value + 1 && (is_quote(value[1]) || isblank((unsigned char)end[-1]));
+    bool is_trimmed = end != nullptr && end > value + 1 && (is_quote(value[1]) || isblank((unsigned char)end[-1]));
     if (cron->kind == DAEMON_DEBIAN && (is_trimmed || strlen(line) > DEBIAN_VARIABLE_BYTES_MAX)) {
         return READ_DIFFERENTLY;
     }
@@ -63,7 +63,7 @@ static long read_value(const char **at, struct field field)
             return field.low + (long)(i / NAME_LETTERS);
         }
     }
-    long value = len > 0 && strspn(word, "0123456789") == len ? strtol(word, NULL, 10) : -1;
+    long value = len > 0 && strspn(word, "0123456789") == len ? strtol(word, nullptr, 10) : -1;
     return value >= field.low && value <= field.high ? value : -1;
 }
 
@@ -96,7 +96,7 @@ static enum reading worse(enum reading a, enum reading b)
 static enum reading compare_field(const struct daemon *cron, const char *at, struct field field)
 {
     const char *end = at + strcspn(at, BLANKS);
-    if (cron->kind == DAEMON_CRONIE && memchr(at, '~', (size_t)(end - at)) != NULL) {
+    if (cron->kind == DAEMON_CRONIE && memchr(at, '~', (size_t)(end - at)) != nullptr) {
         return READ_DIFFERENTLY;
     }
     enum reading reading = compare_range(&at, field);
@@ -122,14 +122,14 @@ static enum reading compare_timetable(const struct daemon *cron, const char **at
                                           {1, 12, "janfebmaraprmayjunjulaugsepoctnovdec"},
                                           {0, 7, "sunmontuewedthufrisat"}};
     size_t len = strcspn(*at, BLANKS);
-    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+    for (size_t i = 0; i < _Countof(words); i++) {
         if (strlen(words[i]) == len && strncmp(*at, words[i], len) == 0) {
             *at = skip_word(*at);
             return READ_ALIKE;
         }
     }
     enum reading reading = READ_ALIKE;
-    for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
+    for (size_t i = 0; i < _Countof(fields); i++) {
         reading = worse(reading, compare_field(cron, *at, fields[i]));
         *at = skip_word(*at);
     }
@@ -139,7 +139,7 @@ static enum reading compare_timetable(const struct daemon *cron, const char **at
 static bool is_user(const char *word)
 {
     char *name = system_require(strndup(word, strcspn(word, BLANKS)));
-    bool is_known = getpwnam(name) != NULL;
+    bool is_known = getpwnam(name) != nullptr;
     free(name);
     return is_known;
 }
@@ -163,5 +163,5 @@ static enum reading compare_entry(const struct daemon *cron, const char *line, b
 enum reading syntax_compare(const struct daemon *cron, const char *line, bool has_user)
 {
     return worse(syntax_is_variable(line) ? compare_variable(cron, line) : compare_entry(cron, line, has_user),
-                 strchr(line, '\r') != NULL ? READ_DIFFERENTLY : READ_ALIKE);
+                 strchr(line, '\r') != nullptr ? READ_DIFFERENTLY : READ_ALIKE);
 }

@@ -10,7 +10,7 @@ bool agenda_open(struct agenda *agenda, size_t count, uint64_t due_ms)
         first_leaf *= 2;
     }
     uint64_t *nodes = calloc(2 * first_leaf, sizeof *nodes);
-    if (nodes == NULL) {
+    if (nodes == nullptr) {
         *agenda = (struct agenda){0};
         return false;
     }

@@ -32,11 +32,11 @@ static void warn_of_other_programs(struct loader *loader, const struct value *ma
                                    const struct config_job *job, const struct user *user)
 {
     struct program program = program_of(job);
-    for (const struct key *key = spec_keys; key->name != NULL; key++) {
-        const struct value *value = key_is_run_command(key) ? value_or_default(mapping, defaults, key->name) : NULL;
+    for (const struct key *key = spec_keys; key->name != nullptr; key++) {
+        const struct value *value = key_is_run_command(key) ? value_or_default(mapping, defaults, key->name) : nullptr;
         char *const *words =
-            value != NULL && value->text == NULL ? *(char **const *)((const char *)&job->spec + key->offset) : NULL;
-        if (words != NULL) {
+            value != nullptr && value->text == nullptr ? *(char **const *)((const char *)&job->spec + key->offset) : nullptr;
+        if (words != nullptr) {
             program.name = words[0];
             warn_of_program(loader, value->place, key->name, &program, user);
         }
@@ -46,10 +46,10 @@ static void warn_of_other_programs(struct loader *loader, const struct value *ma
 static bool warn_of_setuid(struct loader *loader, struct place place, const char *key, char *const *words)
 {
     const char *program = sandbox_blocked_program(words);
-    if (program != NULL && unit_blocks_setuid(loader->config)) {
+    if (program != nullptr && unit_blocks_setuid(loader->config)) {
         loader_warn(loader, place, "%s: %s is likely to fail, because %s", key, program, sandbox_advice());
     }
-    return program != NULL;
+    return program != nullptr;
 }
 
 /* Warns of set-user-ID programs in the job's commands, if the sandbox of the agent's systemd unit would block them.
@@ -58,10 +58,10 @@ static void warn_of_sandbox(struct loader *loader, const struct value *mapping, 
                             struct place place, const struct config_job *job)
 {
     (void)warn_of_setuid(loader, place, "command", job->spec.command);
-    for (const struct key *key = spec_keys; key->name != NULL; key++) {
-        const struct value *value = key->type == KEY_COMMAND ? value_or_default(mapping, defaults, key->name) : NULL;
-        bool is_default = value != NULL && value == value_get(defaults, key->name);
-        if (value != NULL && !(is_default && loader->has_warned_of_setuid_default) &&
+    for (const struct key *key = spec_keys; key->name != nullptr; key++) {
+        const struct value *value = key->type == KEY_COMMAND ? value_or_default(mapping, defaults, key->name) : nullptr;
+        bool is_default = value != nullptr && value == value_get(defaults, key->name);
+        if (value != nullptr && !(is_default && loader->has_warned_of_setuid_default) &&
             warn_of_setuid(loader, value->place, key->name,
                            *(char **const *)((const char *)&job->spec + key->offset))) {
             loader->has_warned_of_setuid_default |= is_default;
@@ -72,11 +72,11 @@ static void warn_of_sandbox(struct loader *loader, const struct value *mapping, 
 static void warn_of_host_local(struct loader *loader, struct place place, char *const *words)
 {
     char line[4096] = "";
-    for (size_t used = 0; *words != NULL && used < sizeof line; words++) {
+    for (size_t used = 0; *words != nullptr && used < sizeof line; words++) {
         used += (size_t)snprintf(line + used, sizeof line - used, "%s ", *words);
     }
     const char *what = host_local_program(line);
-    if (what != NULL) {
+    if (what != nullptr) {
         loader_warn(loader, place,
                     "%s looks host-local, but runs on only one host: add hosts: each, or hosts: one if that is meant",
                     what);
@@ -85,9 +85,9 @@ static void warn_of_host_local(struct loader *loader, struct place place, char *
 
 static void warn_of_exit_code(struct loader *loader, struct place place, char *const *words)
 {
-    bool is_shell_line = words[1] != NULL && fnmatch("-*c", words[1], 0) == 0 && words[2] != NULL;
-    const char *warning = is_shell_line ? exit_code_find_warning(words[2]) : NULL;
-    if (warning != NULL) {
+    bool is_shell_line = words[1] != nullptr && fnmatch("-*c", words[1], 0) == 0 && words[2] != nullptr;
+    const char *warning = is_shell_line ? exit_code_find_warning(words[2]) : nullptr;
+    if (warning != nullptr) {
         loader_warn(loader, place, "%s", warning);
     }
 }
@@ -96,17 +96,17 @@ static bool choose_command(struct loader *loader, const struct value *mapping, s
                            struct config_job *job)
 {
     struct spec *spec = &job->spec;
-    if (spec->command != NULL) {
-        return value_get(mapping, "shell") == NULL ||
+    if (spec->command != nullptr) {
+        return value_get(mapping, "shell") == nullptr ||
                loader_fail(loader, place, "job \"%.60s\" has both command and shell: remove one of them", spec->id);
     }
-    if (spec->line == NULL) {
+    if (spec->line == nullptr) {
         return loader_fail(loader, place, "job \"%.60s\" needs either command or shell", spec->id);
     }
     struct spec_reader reader = job_keys_reader(loader, job);
     reader.label = "SHELL";
     spec->command = spec_read_shell_line(&reader, spec->line);
-    return (spec->command != NULL && (job->is_crontab_line || spec_check_program(&reader, reader.shell))) ||
+    return (spec->command != nullptr && (job->is_crontab_line || spec_check_program(&reader, reader.shell))) ||
            loader_fail(loader, place, "%s", reader.why);
 }
 
@@ -126,7 +126,7 @@ static bool check_directory(struct loader *loader, const struct value *value)
 static void warn_once(struct loader *loader, struct place place, const char *text)
 {
     for (int i = 0; i < loader->config->warning_count; i++) {
-        if (strstr(loader->config->warnings[i], text) != NULL) {
+        if (strstr(loader->config->warnings[i], text) != nullptr) {
             return;
         }
     }
@@ -138,7 +138,7 @@ static void warn_once(struct loader *loader, struct place place, const char *tex
 static bool check_environment_file(struct loader *loader, const struct value *value, struct config_job *job,
                                    const struct user *user, struct environment_file *file)
 {
-    if (job->spec.environment_file == NULL) {
+    if (job->spec.environment_file == nullptr) {
         return true;
     }
     if (value->text[0] != '/' || name_has_control(value->text)) {
@@ -163,29 +163,29 @@ static bool check_environment_file(struct loader *loader, const struct value *va
 static bool account_find(struct loader *loader, const struct value *name, bool may_wait, const struct user **user)
 {
     struct account *account = loader->accounts;
-    while (account != NULL && (account->user == NULL || strcmp(account->name, name->text) != 0)) {
+    while (account != nullptr && (account->user == nullptr || strcmp(account->name, name->text) != 0)) {
         account = account->next;
     }
-    if (account == NULL && (account = client_arena_alloc(&loader->arena, sizeof *account)) != NULL) {
+    if (account == nullptr && (account = client_arena_alloc(&loader->arena, sizeof *account)) != nullptr) {
         char why[256];
         *account = (struct account){name->text, user_open(name->text, why, sizeof why), loader->accounts};
         loader->accounts = account;
-        if (account->user == NULL && may_wait && errno == ETIMEDOUT) {
+        if (account->user == nullptr && may_wait && errno == ETIMEDOUT) {
             loader_warn(loader, name->place, "user: %s", why);
             return true;
         }
-        if (account->user == NULL) {
+        if (account->user == nullptr) {
             return loader_fail(loader, name->place, "user: %s", why);
         }
     }
-    *user = account != NULL ? account->user : NULL;
-    return *user != NULL;
+    *user = account != nullptr ? account->user : nullptr;
+    return *user != nullptr;
 }
 
 const struct user *accounts_get(struct loader *loader, const struct value *name)
 {
-    const struct user *user = NULL;
-    return account_find(loader, name, false, &user) ? user : NULL;
+    const struct user *user = nullptr;
+    return account_find(loader, name, false, &user) ? user : nullptr;
 }
 
 static bool read_user(struct loader *loader, const struct value *name, bool may_wait, const struct user **user)
@@ -195,7 +195,7 @@ static bool read_user(struct loader *loader, const struct value *name, bool may_
     /* A token file that comes from the client file (base/client_file.h) is readable by a group on purpose, so it gets
      * no warning. */
     bool is_shared = secret == loader->config->client_file.token_file;
-    if (*user != NULL && secret != NULL && !is_shared && !(*user)->is_caller && user_may_access(*user, secret, R_OK)) {
+    if (*user != nullptr && secret != nullptr && !is_shared && !(*user)->is_caller && user_may_access(*user, secret, R_OK)) {
         loader_warn(loader, name->place,
                     "user: \"%.60s\" may read the token file %.200s: give it to root, with mode 600", name->text,
                     secret);
@@ -207,18 +207,18 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
                   const char *crontab_command, struct config_job *job)
 {
     const struct value *shell = value_get(mapping, "shell");
-    const struct value *command = shell != NULL ? shell : value_get(mapping, "command");
+    const struct value *command = shell != nullptr ? shell : value_get(mapping, "command");
     const struct value *name = value_or_default(mapping, defaults, "user");
     const struct value *directory = value_or_default(mapping, defaults, "directory");
-    const struct user *user = NULL;
-    struct place place = command != NULL ? command->place : mapping->place;
+    const struct user *user = nullptr;
+    struct place place = command != nullptr ? command->place : mapping->place;
     job->spec.line = job->is_crontab_line ? crontab_command : job->spec.line;
     bool is_portable = loader->options->is_portable;
     struct environment_file file = {0};
     bool is_valid =
         choose_command(loader, mapping, place, job) &&
-        (name == NULL || is_portable || read_user(loader, name, !job->is_crontab_line, &user)) &&
-        (directory == NULL || check_directory(loader, directory)) &&
+        (name == nullptr || is_portable || read_user(loader, name, !job->is_crontab_line, &user)) &&
+        (directory == nullptr || check_directory(loader, directory)) &&
         check_environment_file(loader, value_or_default(mapping, defaults, "environment_file"), job, user, &file);
     if (is_valid && !job->is_crontab_line && !is_portable) {
         const struct program program =
@@ -227,10 +227,10 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
         warn_of_other_programs(loader, mapping, defaults, job, user);
     }
     environment_file_close(&file);
-    if (is_valid && !job->is_crontab_line && value_or_default(mapping, defaults, "hosts") == NULL) {
+    if (is_valid && !job->is_crontab_line && value_or_default(mapping, defaults, "hosts") == nullptr) {
         warn_of_host_local(loader, place, job->spec.command);
     }
-    if (is_valid && value_or_default(mapping, defaults, "success_codes") == NULL) {
+    if (is_valid && value_or_default(mapping, defaults, "success_codes") == nullptr) {
         warn_of_exit_code(loader, place, job->spec.command);
     }
     if (is_valid && !is_portable) {

@@ -11,7 +11,7 @@ struct config *config_retain(struct config *config)
 
 void config_close(struct config *config)
 {
-    if (config == NULL || config->retained-- > 0) {
+    if (config == nullptr || config->retained-- > 0) {
         return;
     }
     files_close(&config->files);

@@ -13,8 +13,8 @@
 static uint64_t hash_key(uint64_t hash, const struct key *key, const void *field)
 {
     char number[32];
-    const char *text = NULL;
-    char *const *words = NULL;
+    const char *text = nullptr;
+    char *const *words = nullptr;
     switch (key->type) {
     case KEY_TEXT:
     case KEY_ID:
@@ -22,16 +22,16 @@ static uint64_t hash_key(uint64_t hash, const struct key *key, const void *field
         text = *(const char *const *)field;
         break;
     case KEY_SWITCH:
-        text = *(const bool *)field ? key->words[1] : NULL;
+        text = *(const bool *)field ? key->words[1] : nullptr;
         break;
     case KEY_MODE:
-        text = *(const unsigned *)field != 0 ? key->words[*(const unsigned *)field] : NULL;
+        text = *(const unsigned *)field != 0 ? key->words[*(const unsigned *)field] : nullptr;
         break;
     case KEY_DURATION:
     case KEY_NUMBER:
     case KEY_HOST_COUNT:
         (void)snprintf(number, sizeof number, "%" PRIu64, *(const uint64_t *)field);
-        text = *(const uint64_t *)field != 0 ? number : NULL;
+        text = *(const uint64_t *)field != 0 ? number : nullptr;
         break;
     case KEY_WORDS:
     case KEY_COMMAND:
@@ -42,8 +42,8 @@ static uint64_t hash_key(uint64_t hash, const struct key *key, const void *field
     case KEY_CUSTOM:
         break;
     }
-    hash = text != NULL ? crontab_hash(crontab_hash(hash, key->name), text) : hash;
-    for (; words != NULL && *words != NULL; words++) {
+    hash = text != nullptr ? crontab_hash(crontab_hash(hash, key->name), text) : hash;
+    for (; words != nullptr && *words != nullptr; words++) {
         hash = crontab_hash(crontab_hash(hash, key->name), *words);
     }
     return hash;
@@ -54,7 +54,7 @@ static uint64_t hash_key(uint64_t hash, const struct key *key, const void *field
 static uint64_t hash_variables(const struct config_variable *variable)
 {
     uint64_t sum = 0;
-    for (; variable != NULL; variable = variable->previous) {
+    for (; variable != nullptr; variable = variable->previous) {
         sum += variable->is_from_file ? crontab_hash(CRONTAB_HASH_START, variable->text) : 0;
     }
     return sum;
@@ -64,10 +64,10 @@ uint16_t config_job_hash(const struct config_job *job)
 {
     /* A numeric stage is not hashed: it is stored in `constraints.stage`, which is not the field of any key. */
     struct spec spec = job->spec;
-    spec.timezone = job->timetable.every_s == 0 ? job->timetable.zone->name : NULL;
-    spec.directory = job->is_directory_optional ? NULL : spec.directory;
-    uint64_t hash = crontab_hash(CRONTAB_HASH_START, job->input != NULL ? job->input : "");
-    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+    spec.timezone = job->timetable.every_s == 0 ? job->timetable.zone->name : nullptr;
+    spec.directory = job->is_directory_optional ? nullptr : spec.directory;
+    uint64_t hash = crontab_hash(CRONTAB_HASH_START, job->input != nullptr ? job->input : "");
+    for (const struct key *key = spec_keys; key->name != nullptr; key++) {
         hash = hash_key(hash, key, (const char *)&spec + key->offset);
     }
     hash += hash_variables(job->environment);

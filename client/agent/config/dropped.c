@@ -11,7 +11,7 @@
 
 static bool is_command(const struct key *key)
 {
-    return key != NULL &&
+    return key != nullptr &&
            (key->type == KEY_COMMAND || strcmp(key->name, "command") == 0 || strcmp(key->name, "shell") == 0);
 }
 
@@ -19,7 +19,7 @@ static bool is_command(const struct key *key)
 static const struct value *find_contradiction(const struct value *variable)
 {
     const struct value *other = variable->next;
-    while (other != NULL && (strcmp(other->key, variable->key) != 0 || text_is_same(other->text, variable->text))) {
+    while (other != nullptr && (strcmp(other->key, variable->key) != 0 || text_is_same(other->text, variable->text))) {
         other = other->next;
     }
     return other;
@@ -30,23 +30,23 @@ static const struct value *find_contradiction(const struct value *variable)
 void dropped_prepare(struct value *mapping)
 {
     static char failure[] = "false";
-    static char *words[] = {failure, NULL};
+    static char *words[] = {failure, nullptr};
     static struct value word = {.text = failure};
     struct value *environment = value_get(mapping, "environment");
-    if (environment != NULL && environment->kind == VALUE_MAPPING) {
-        for (struct value *variable = environment->first; variable != NULL; variable = variable->next) {
+    if (environment != nullptr && environment->kind == VALUE_MAPPING) {
+        for (struct value *variable = environment->first; variable != nullptr; variable = variable->next) {
             variable->repetition = find_contradiction(variable);
-            environment->has_faulty_variable |= variable->dropped != 0 || variable->repetition != NULL;
+            environment->has_faulty_variable |= variable->dropped != 0 || variable->repetition != nullptr;
         }
     }
-    for (struct value *value = mapping->first; value != NULL; value = value->next) {
+    for (struct value *value = mapping->first; value != nullptr; value = value->next) {
         const struct key *key = key_find(spec_keys, value->key);
         if (is_command(key) && value->dropped != 0) {
-            struct value *entry = key->type == KEY_WORDS ? &word : NULL;
-            value->kind = entry != NULL ? VALUE_LIST : VALUE_TEXT;
-            value->text = entry != NULL ? NULL : failure;
-            value->words = entry != NULL ? words : NULL;
-            value->count = entry != NULL;
+            struct value *entry = key->type == KEY_WORDS ? &word : nullptr;
+            value->kind = entry != nullptr ? VALUE_LIST : VALUE_TEXT;
+            value->text = entry != nullptr ? nullptr : failure;
+            value->words = entry != nullptr ? words : nullptr;
+            value->count = entry != nullptr;
             value->first = value->last = entry;
             value->is_plain = false;
         }
@@ -55,11 +55,11 @@ void dropped_prepare(struct value *mapping)
 
 bool job_refuse(struct loader *loader, struct config_job *job, struct place place, const char *cause)
 {
-    if (job->problem != NULL) {
+    if (job->problem != nullptr) {
         return true;
     }
     (void)loader_fail(loader, place, "%s", cause);
-    return loader_refuse_job(loader, job, NULL, cause);
+    return loader_refuse_job(loader, job, nullptr, cause);
 }
 
 static void describe_drop(char cause[CONFIG_CAUSE_BYTES], const char *name, const struct key *key, char dropped)
@@ -77,7 +77,7 @@ static bool check_value(struct loader *loader, struct config_job *job, const str
                         const struct value *repetition)
 {
     char cause[CONFIG_CAUSE_BYTES];
-    if (repetition != NULL) {
+    if (repetition != nullptr) {
         (void)snprintf(cause, sizeof cause, "%s: it is set twice, here and in line %d: merge the two, or remove one",
                        key->name, value->place.line);
         return job_refuse(loader, job, repetition->place, cause);
@@ -95,10 +95,10 @@ static bool check_environment(struct loader *loader, struct config_job *job, con
 {
     const struct key *key = key_find(spec_keys, "environment");
     bool goes_on = check_value(loader, job, key, environment, environment->repetition);
-    const struct value *entry = environment->has_faulty_variable ? environment->first : NULL;
-    for (; goes_on && entry != NULL; entry = entry->next) {
-        goes_on = (entry->dropped == 0 && entry->repetition == NULL) || value_get(own, entry->key) != NULL ||
-                  value_get(nearer, entry->key) != NULL || check_value(loader, job, key, entry, entry->repetition);
+    const struct value *entry = environment->has_faulty_variable ? environment->first : nullptr;
+    for (; goes_on && entry != nullptr; entry = entry->next) {
+        goes_on = (entry->dropped == 0 && entry->repetition == nullptr) || value_get(own, entry->key) != nullptr ||
+                  value_get(nearer, entry->key) != nullptr || check_value(loader, job, key, entry, entry->repetition);
     }
     return goes_on;
 }
@@ -108,9 +108,9 @@ static bool check_environments(struct loader *loader, const struct value *mappin
                                struct config_job *job)
 {
     const struct value *own = value_get(mapping, "environment");
-    const struct value *nearer = NULL;
-    bool goes_on = own == NULL || check_environment(loader, job, own, NULL, NULL);
-    for (const struct value *value = defaults->first; goes_on && value != NULL; value = value->next) {
+    const struct value *nearer = nullptr;
+    bool goes_on = own == nullptr || check_environment(loader, job, own, nullptr, nullptr);
+    for (const struct value *value = defaults->first; goes_on && value != nullptr; value = value->next) {
         if (strcmp(value->key, "environment") == 0) {
             goes_on = check_environment(loader, job, value, own, nearer);
             nearer = value;
@@ -123,11 +123,11 @@ bool dropped_check_job(struct loader *loader, const struct value *mapping, const
                        struct config_job *job)
 {
     bool goes_on = job->is_crontab_line || check_environments(loader, mapping, defaults, job);
-    for (const struct key *key = spec_keys; goes_on && key->name != NULL; key++) {
+    for (const struct key *key = spec_keys; goes_on && key->name != nullptr; key++) {
         const struct value *own = keys_get(mapping, key);
-        const struct value *value = own != NULL ? own : keys_get(defaults, key);
-        bool is_overridden = strcmp(key->name, "shell") == 0 && value_get(mapping, "command") != NULL;
-        goes_on = value == NULL || !spec_takes(&job->spec, key) || is_overridden ||
+        const struct value *value = own != nullptr ? own : keys_get(defaults, key);
+        bool is_overridden = strcmp(key->name, "shell") == 0 && value_get(mapping, "command") != nullptr;
+        goes_on = value == nullptr || !spec_takes(&job->spec, key) || is_overridden ||
                   check_value(loader, job, key, value, value->repetition);
     }
     return goes_on;
@@ -136,7 +136,7 @@ bool dropped_check_job(struct loader *loader, const struct value *mapping, const
 static char dropped_within(const struct value *value)
 {
     char dropped = value->dropped;
-    for (const struct value *entry = value->first; dropped == 0 && entry != NULL; entry = entry->next) {
+    for (const struct value *entry = value->first; dropped == 0 && entry != nullptr; entry = entry->next) {
         dropped = entry->dropped;
     }
     return dropped;
@@ -144,13 +144,13 @@ static char dropped_within(const struct value *value)
 
 bool dropped_check_settings(struct loader *loader, const struct value *root)
 {
-    for (const struct value *value = root->first; value != NULL; value = value->next) {
+    for (const struct value *value = root->first; value != nullptr; value = value->next) {
         if ((key_is_in_scope(value->key, SCOPE_AGENT) || strcmp(value->key, "include") == 0) &&
             dropped_within(value) != 0) {
             char cause[CONFIG_CAUSE_BYTES];
-            describe_drop(cause, value->key, NULL, dropped_within(value));
+            describe_drop(cause, value->key, nullptr, dropped_within(value));
             (void)loader_fail(loader, value->place, "%s", cause);
-            return loader_add_error(loader, value->place.line, cause, loader->why) != NULL;
+            return loader_add_error(loader, value->place.line, cause, loader->why) != nullptr;
         }
     }
     return true;

@@ -18,7 +18,7 @@ struct source {
 static struct place place_of(const struct source *source, const char *key)
 {
     const struct value *value = value_or_default(source->mapping, source->defaults, key);
-    return value != NULL ? value->place : source->mapping->place;
+    return value != nullptr ? value->place : source->mapping->place;
 }
 
 static bool refuse(const struct source *source, const char *key, const char *cause)
@@ -30,13 +30,13 @@ static bool refuse(const struct source *source, const char *key, const char *cau
 /* Adds the size of `words` to *bytes. Returns what is wrong with them, or NULL. */
 static const char *inspect_command(char *const *words, size_t *bytes)
 {
-    for (; *words != NULL; words++) {
+    for (; *words != nullptr; words++) {
         if (strlen(*words) >= STRING_BYTES_MAX) {
             return "it is too large for Linux, which allows 128 KiB for a line or an argument: use a script";
         }
         *bytes += strlen(*words) + 1 + sizeof *words;
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Adds the size of the job's variables to *bytes. Returns the first one that is too large, or NULL. The agent passes
@@ -44,15 +44,15 @@ static const char *inspect_command(char *const *words, size_t *bytes)
 static const char *inspect_variables(const struct config_job *job, size_t *bytes)
 {
     /* Thousands of jobs can share one list, so the usual small one is not examined. */
-    if (job->environment == NULL || job->environment->bytes + sizeof RUN_JOB_ENV_PREFIX <= STRING_BYTES_MAX) {
-        *bytes += job->environment != NULL ? job->environment->bytes : 0;
-        return NULL;
+    if (job->environment == nullptr || job->environment->bytes + sizeof RUN_JOB_ENV_PREFIX <= STRING_BYTES_MAX) {
+        *bytes += job->environment != nullptr ? job->environment->bytes : 0;
+        return nullptr;
     }
-    const char *large = NULL;
+    const char *large = nullptr;
     char **variables = config_job_environment(job);
-    for (char **at = variables; at != NULL && *at != NULL && large == NULL; at++) {
+    for (char **at = variables; at != nullptr && *at != nullptr && large == nullptr; at++) {
         size_t size = sizeof RUN_JOB_ENV_PREFIX + strlen(*at);
-        large = size > STRING_BYTES_MAX ? *at : NULL;
+        large = size > STRING_BYTES_MAX ? *at : nullptr;
         *bytes += size + sizeof *at;
     }
     free((void *)variables);
@@ -65,8 +65,8 @@ static bool refuse_variable(const struct source *source, const char *variable)
     char name[64] = "";
     (void)strncat(name, variable, strcspn(variable, "=") < sizeof name ? strcspn(variable, "=") : sizeof name - 1);
     const struct value *value = value_get(value_get(source->mapping, "environment"), name);
-    value = value != NULL ? value : value_get(value_get(source->defaults, "environment"), name);
-    (void)loader_fail(source->loader, (value != NULL ? value : source->mapping)->place, "%s: %s", name, cause);
+    value = value != nullptr ? value : value_get(value_get(source->defaults, "environment"), name);
+    (void)loader_fail(source->loader, (value != nullptr ? value : source->mapping)->place, "%s: %s", name, cause);
     return loader_refuse_job(source->loader, source->job, "environment", cause);
 }
 
@@ -74,32 +74,32 @@ bool exec_check_job(struct loader *loader, const struct value *mapping, const st
                     struct config_job *job)
 {
     const struct source source = {loader, mapping, defaults, job};
-    const char *name = job->spec.line != NULL && !job->is_crontab_line ? "shell" : "command";
+    const char *name = job->spec.line != nullptr && !job->is_crontab_line ? "shell" : "command";
     size_t bytes = 0;
     const char *variable = inspect_variables(job, &bytes);
-    if (variable != NULL) {
+    if (variable != nullptr) {
         return refuse_variable(&source, variable);
     }
     const char *cause = inspect_command(job->spec.command, &bytes);
-    if (cause == NULL && bytes > (size_t)sysconf(_SC_ARG_MAX)) {
+    if (cause == nullptr && bytes > (size_t)sysconf(_SC_ARG_MAX)) {
         cause = "with its environment, it is too large for this host (see getconf ARG_MAX): let the job read a file";
     }
-    if (cause == NULL && spec_find_shell_operator(job->spec.command) != NULL) {
+    if (cause == nullptr && spec_find_shell_operator(job->spec.command) != nullptr) {
         cause = "&& and || would be mere arguments, since no shell reads a list: write a line under \"shell\"";
     }
-    if (cause != NULL) {
+    if (cause != nullptr) {
         return refuse(&source, name, cause);
     }
-    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+    for (const struct key *key = spec_keys; key->name != nullptr; key++) {
         if (key->type != KEY_COMMAND) {
             continue;
         }
         char *const *words = *(char **const *)((const char *)&job->spec + key->offset);
-        cause = words != NULL ? inspect_command(words, &bytes) : NULL;
-        if (words != NULL && spec_find_shell_operator(words) != NULL) {
+        cause = words != nullptr ? inspect_command(words, &bytes) : nullptr;
+        if (words != nullptr && spec_find_shell_operator(words) != nullptr) {
             cause = "&& and || would be mere arguments, since no shell reads a list: write a shell line";
         }
-        if (cause != NULL) {
+        if (cause != nullptr) {
             return refuse(&source, key->name, cause);
         }
     }

@@ -28,7 +28,7 @@ typedef bool file_visitor(void *context, const char *path, bool is_in_directory)
 
 static bool is_in_spool(const char *path, char real[PATH_MAX])
 {
-    return realpath(path, real) != NULL && strncmp(real, SPOOL, strlen(SPOOL)) == 0;
+    return realpath(path, real) != nullptr && strncmp(real, SPOOL, strlen(SPOOL)) == 0;
 }
 
 /* Whether a directory entry is named like a crontab: only letters, digits, _ and -. That excludes backup files and the
@@ -38,7 +38,7 @@ static bool has_crontab_name(const char *path)
     char real[PATH_MAX];
     const char *name = basename(path);
     return name[strspn(name, CRONTAB_NAME_CHARACTERS)] == 0 ||
-           (name[0] != '.' && is_in_spool(path, real) && getpwnam(name) != NULL);
+           (name[0] != '.' && is_in_spool(path, real) && getpwnam(name) != nullptr);
 }
 
 static bool is_directory(const char *path)
@@ -53,7 +53,7 @@ static bool is_leftover(const char *path)
 {
     static const char *const patterns[] = {"*~",    "#*#",      "*.bak",   "*.old",    "*.orig",    "*.swp",
                                            "*.tmp", "*.dpkg-*", "*.ucf-*", "*.rpmnew", "*.rpmorig", "*.rpmsave"};
-    for (size_t i = 0; i < sizeof patterns / sizeof patterns[0]; i++) {
+    for (size_t i = 0; i < _Countof(patterns); i++) {
         if (fnmatch(patterns[i], basename(path), 0) == 0) {
             return true;
         }
@@ -65,7 +65,7 @@ static bool is_leftover(const char *path)
 static bool is_crons_directory(const char *directory)
 {
     char real[PATH_MAX];
-    return is_in_spool(directory, real) || (realpath(directory, real) != NULL &&
+    return is_in_spool(directory, real) || (realpath(directory, real) != nullptr &&
                                             (strcmp(real, "/etc/cron.d") == 0 || strcmp(real, "/var/spool/cron") == 0));
 }
 
@@ -75,9 +75,9 @@ static bool files_visit(const struct config_options *options, file_visitor *visi
                         void *context)
 {
     bool goes_on = true;
-    for (const char *const *given = options->paths; goes_on && *given != NULL; given++) {
-        struct dirent **entries = NULL;
-        int count = options->format != CONFIG_YAML ? scandir(*given, &entries, NULL, alphasort) : -1;
+    for (const char *const *given = options->paths; goes_on && *given != nullptr; given++) {
+        struct dirent **entries = nullptr;
+        int count = options->format != CONFIG_YAML ? scandir(*given, &entries, nullptr, alphasort) : -1;
         goes_on = count >= 0 || visit(context, *given, false);
         for (int i = 0; i < count; i++) {
             char path[PATH_MAX + NAME_MAX + 1];
@@ -99,7 +99,7 @@ static bool files_visit(const struct config_options *options, file_visitor *visi
 static bool pattern_visit(const char *pattern, file_visitor *visit, void *context)
 {
     glob_t matches = {0};
-    bool goes_on = glob(pattern, 0, NULL, &matches) != GLOB_NOSPACE;
+    bool goes_on = glob(pattern, 0, nullptr, &matches) != GLOB_NOSPACE;
     for (size_t i = 0; goes_on && i < matches.gl_pathc; i++) {
         const char *path = matches.gl_pathv[i];
         goes_on = is_leftover(path) || is_directory(path) || visit(context, path, true);
@@ -112,7 +112,7 @@ static bool pattern_visit(const char *pattern, file_visitor *visit, void *contex
 static bool other_ending_visit(const char *pattern, file_visitor *visit, void *context)
 {
     const char *dot = strrchr(pattern, '.');
-    if (dot == NULL || (strcmp(dot, ".yaml") != 0 && strcmp(dot, ".yml") != 0)) {
+    if (dot == nullptr || (strcmp(dot, ".yaml") != 0 && strcmp(dot, ".yml") != 0)) {
         return true;
     }
     char swapped[PATH_MAX];
@@ -164,8 +164,8 @@ json_t *config_stamps(const struct config_options *options, const struct config 
 {
     json_t *stamps = json_object();
     (void)files_visit(options, stamp_add, stamp_add, stamps);
-    char *const *patterns = config != NULL ? config->files.patterns : NULL;
-    for (; patterns != NULL && *patterns != NULL; patterns++) {
+    char *const *patterns = config != nullptr ? config->files.patterns : nullptr;
+    for (; patterns != nullptr && *patterns != nullptr; patterns++) {
         (void)pattern_visit(*patterns, stamp_add, stamps);
         (void)other_ending_visit(*patterns, stamp_add, stamps);
         if (pattern_is_unreadable(*patterns)) {
@@ -200,7 +200,7 @@ static const char *check_entry(const struct stat *status, bool may_be_users)
     if ((status->st_mode & (S_IWGRP | S_IWOTH)) != 0) {
         return "its mode makes it writable by group or others: run chmod go-w on it";
     }
-    return is_trusted(status->st_uid) || may_be_users ? NULL : "wrong owner: give it to root or the agent's user";
+    return is_trusted(status->st_uid) || may_be_users ? nullptr : "wrong owner: give it to root or the agent's user";
 }
 
 static const char *refuse_users_file(struct config_files *files, const char *user)
@@ -211,7 +211,7 @@ static const char *refuse_users_file(struct config_files *files, const char *use
         "it belongs to \"%.40s\", who could run commands as root: run chown root on it, or run the agent as that user",
         user);
     const char *copy = client_arena_copy(&files->arena, text);
-    return copy != NULL ? copy : "out of memory";
+    return copy != nullptr ? copy : "out of memory";
 }
 
 /* For a root agent: decides whether the file, which belongs to `uid`, is a *user's own crontab*, whose jobs get only
@@ -230,23 +230,23 @@ static const char *find_owner(struct config_files *files, struct config_file *fi
     bool is_spooled = is_in_spool(file->path, real);
     const char *name = basename(is_spooled ? real : file->path);
     if (uid == 0 && (!is_spooled || strcmp(name, "root") == 0)) {
-        return NULL;
+        return nullptr;
     }
     const struct passwd *account = getpwnam(name);
-    if (uid != 0 && (account == NULL || account->pw_uid != uid)) {
+    if (uid != 0 && (account == nullptr || account->pw_uid != uid)) {
         errno = 0;
         account = getpwuid(uid);
-        if (account == NULL && errno == ETIMEDOUT) { /* refuse the file, or its jobs would run as root */
+        if (account == nullptr && errno == ETIMEDOUT) { /* refuse the file, or its jobs would run as root */
             file->unknown_uid = uid;
             return "its owner can't be looked up: getent does not answer; check this host's directory service";
         }
         if (is_spooled || file->is_in_directory) {
-            file->unknown_uid = account == NULL ? uid : 0;
+            file->unknown_uid = account == nullptr ? uid : 0;
             return "wrong owner: give it to root, or to the user whose name it has";
         }
-        if (account == NULL) {
+        if (account == nullptr) {
             file->foreign_uid = uid;
-            return NULL;
+            return nullptr;
         }
         if (files->is_single) {
             return refuse_users_file(files, account->pw_name);
@@ -254,7 +254,7 @@ static const char *find_owner(struct config_files *files, struct config_file *fi
         name = account->pw_name;
     }
     file->owner = client_arena_copy(&files->arena, name);
-    return file->owner != NULL ? NULL : "out of memory";
+    return file->owner != nullptr ? nullptr : "out of memory";
 }
 
 static const char *describe_errno(struct config_files *files)
@@ -262,7 +262,7 @@ static const char *describe_errno(struct config_files *files)
     char text[128];
     (void)snprintf(text, sizeof text, "it can't be read: %s", strerror(errno));
     const char *copy = client_arena_copy(&files->arena, text);
-    return copy != NULL ? copy : "out of memory";
+    return copy != nullptr ? copy : "out of memory";
 }
 
 /* Reads all of `fd`, which may be a pipe, into file->text. Returns why the file is refused, or NULL. */
@@ -272,16 +272,16 @@ static const char *read_text(struct config_files *files, struct config_file *fil
         if (file->len == size) {
             size = 2 * size + BUFSIZ;
             char *grown = realloc(file->text, size);
-            if (grown == NULL) {
+            if (grown == nullptr) {
                 return "out of memory";
             }
             file->text = grown;
         }
         ssize_t count = read(fd, file->text + file->len, size - file->len);
         if (count <= 0) {
-            const char *why = count == 0 ? NULL : describe_errno(files);
+            const char *why = count == 0 ? nullptr : describe_errno(files);
             char *shrunk = realloc(file->text, file->len + 1); /* there may be thousands of small files */
-            file->text = shrunk != NULL ? shrunk : file->text;
+            file->text = shrunk != nullptr ? shrunk : file->text;
             file->text[file->len] = 0;
             return why;
         }
@@ -294,7 +294,7 @@ static const char *read_text(struct config_files *files, struct config_file *fil
 static bool is_other_user(uid_t uid)
 {
     errno = 0;
-    return !is_trusted(uid) && (getpwuid(uid) != NULL || errno == ETIMEDOUT);
+    return !is_trusted(uid) && (getpwuid(uid) != nullptr || errno == ETIMEDOUT);
 }
 
 static bool is_on_file_system(int fd, unsigned type)
@@ -346,8 +346,8 @@ static const char *check_rights(struct config_files *files, struct config_file *
         return "a user owns this pipe, and could run commands as root: run chown root on it, or run the agent as that "
                "user";
     }
-    const char *why = S_ISREG(status->st_mode) ? find_owner(files, file, status->st_uid) : NULL;
-    if (why == NULL && file->owner == NULL && has_users_link) {
+    const char *why = S_ISREG(status->st_mode) ? find_owner(files, file, status->st_uid) : nullptr;
+    if (why == nullptr && file->owner == nullptr && has_users_link) {
         return "a user owns a symbolic link to it, and could run commands as root: run chown -h root on the link, or "
                "run the agent as that user";
     }
@@ -378,7 +378,7 @@ static const char *file_read(struct config_files *files, struct config_file *fil
     bool switches_user = !is_portable && geteuid() == 0 && files->format != CONFIG_YAML;
     bool is_entry = !is_portable && file->is_in_directory;
     errno = 0;
-    bool is_guarded = is_entry || (switches_user && (getpwnam(basename(file->path)) != NULL || errno == ETIMEDOUT));
+    bool is_guarded = is_entry || (switches_user && (getpwnam(basename(file->path)) != nullptr || errno == ETIMEDOUT));
     is_guarded |= switches_user && !files->is_single && is_in_users_directory(file->path);
     bool has_users_link = false;
     int fd = is_guarded || switches_user ? open_through_links(file->path, is_guarded, &has_users_link)
@@ -387,17 +387,17 @@ static const char *file_read(struct config_files *files, struct config_file *fil
         file->is_absent = errno == ENOENT && !file->is_in_directory;
         return errno == EPERM ? "wrong owner of the symbolic link: give it to root" : describe_errno(files);
     }
-    const char *why = fstat(fd, &status) != 0 ? describe_errno(files) : NULL;
-    if (why == NULL && (is_entry || (is_guarded && !S_ISREG(status.st_mode)))) {
+    const char *why = fstat(fd, &status) != 0 ? describe_errno(files) : nullptr;
+    if (why == nullptr && (is_entry || (is_guarded && !S_ISREG(status.st_mode)))) {
         why = check_entry(&status, switches_user && files->format == CONFIG_CRONTAB);
     }
-    if (why == NULL && !is_portable && files->format != CONFIG_YAML && is_open_to_all(&status)) {
+    if (why == nullptr && !is_portable && files->format != CONFIG_YAML && is_open_to_all(&status)) {
         why = "everybody may write it, and so run commands: run chmod o-w on it";
     }
-    if (why == NULL && switches_user) {
+    if (why == nullptr && switches_user) {
         why = check_rights(files, file, fd, &status, has_users_link);
     }
-    why = why != NULL ? why : read_text(files, file, fd);
+    why = why != nullptr ? why : read_text(files, file, fd);
     (void)close(fd);
     return why;
 }
@@ -405,7 +405,7 @@ static const char *file_read(struct config_files *files, struct config_file *fil
 const struct config_file *files_find(const struct config_files *files, const char *absolute)
 {
     const json_t *index = json_object_get(files->indexes, absolute);
-    return index != NULL ? &files->list[json_integer_value(index)] : NULL;
+    return index != nullptr ? &files->list[json_integer_value(index)] : nullptr;
 }
 
 static bool inode_render(const char *path, char text[STAMP_BYTES])
@@ -428,14 +428,14 @@ static bool files_index(struct config_files *files, int index)
 bool files_contain(const struct config_files *files, const char *path)
 {
     char inode[STAMP_BYTES];
-    return inode_render(path, inode) && json_object_get(files->indexes, inode) != NULL;
+    return inode_render(path, inode) && json_object_get(files->indexes, inode) != nullptr;
 }
 
 bool files_copy_text(struct config_files *files, struct config_file *file, const struct config_file *old)
 {
-    file->owner = old->owner != NULL ? client_arena_copy(&files->arena, old->owner) : NULL;
+    file->owner = old->owner != nullptr ? client_arena_copy(&files->arena, old->owner) : nullptr;
     file->len = old->len;
-    if ((old->owner != NULL && file->owner == NULL) || (file->text = malloc(old->len + 1)) == NULL) {
+    if ((old->owner != nullptr && file->owner == nullptr) || (file->text = malloc(old->len + 1)) == nullptr) {
         return false;
     }
     memcpy(file->text, old->text, old->len + 1);
@@ -447,9 +447,9 @@ static bool file_keep(struct config_files *files, struct config_file *file, cons
     file->is_absent = old->is_absent;
     file->error_line = old->error_line;
     file->unknown_uid = old->unknown_uid;
-    return (old->error == NULL || ((file->error = client_arena_copy(&files->arena, old->error)) != NULL &&
-                                   (file->summary = client_arena_copy(&files->arena, old->summary)) != NULL)) &&
-           (old->text == NULL || files_copy_text(files, file, old));
+    return (old->error == nullptr || ((file->error = client_arena_copy(&files->arena, old->error)) != nullptr &&
+                                   (file->summary = client_arena_copy(&files->arena, old->summary)) != nullptr)) &&
+           (old->text == nullptr || files_copy_text(files, file, old));
 }
 
 struct reading {
@@ -471,24 +471,24 @@ static bool file_append(const struct reading *reading, const char *path, bool is
     }
     path_make_absolute(path, absolute);
     bool is_kept =
-        changing != NULL && (json_object_get(changing, path) != NULL || (!is_in_directory && is_stream(path)));
-    const struct config_file *old = is_kept ? files_find(&reading->options->previous->files, absolute) : NULL;
-    if (files_find(files, absolute) != NULL || (is_kept && old == NULL)) {
+        changing != nullptr && (json_object_get(changing, path) != nullptr || (!is_in_directory && is_stream(path)));
+    const struct config_file *old = is_kept ? files_find(&reading->options->previous->files, absolute) : nullptr;
+    if (files_find(files, absolute) != nullptr || (is_kept && old == nullptr)) {
         return true;
     }
     struct config_file file = {.path = client_arena_copy(&files->arena, path),
                                .absolute = client_arena_copy(&files->arena, absolute),
                                .is_in_directory = is_in_directory};
     struct config_file *list =
-        file.path != NULL && file.absolute != NULL ? array_grow(files->list, files->count, sizeof file) : NULL;
-    if (list == NULL) {
+        file.path != nullptr && file.absolute != nullptr ? array_grow(files->list, files->count, sizeof file) : nullptr;
+    if (list == nullptr) {
         return false;
     }
     if (!is_kept) {
         char stamp[STAMP_BYTES];
         stamp_render(path, is_in_directory, stamp);
         file.stamp = client_arena_copy(&files->arena, stamp);
-        file.refusal = refusal != NULL ? refusal : file_read(files, &file, reading->options->is_portable);
+        file.refusal = refusal != nullptr ? refusal : file_read(files, &file, reading->options->is_portable);
     }
     files->list = list;
     list[files->count++] = file;
@@ -497,7 +497,7 @@ static bool file_append(const struct reading *reading, const char *path, bool is
 
 static bool file_add(void *reading, const char *path, bool is_in_directory)
 {
-    return file_append(reading, path, is_in_directory, NULL);
+    return file_append(reading, path, is_in_directory, nullptr);
 }
 
 static bool misnamed_note(void *context, const char *path, bool is_in_directory)
@@ -513,14 +513,14 @@ static bool misnamed_refuse(const struct reading *reading, const char *path)
     char why[CONFIG_WHY_BYTES];
     misnamed_describe(path, why);
     const char *refusal = client_arena_copy(&reading->files->arena, why);
-    return refusal != NULL && (files_contain(reading->files, path) || file_append(reading, path, true, refusal));
+    return refusal != nullptr && (files_contain(reading->files, path) || file_append(reading, path, true, refusal));
 }
 
 bool files_read(const struct config_options *options, struct config_files *files)
 {
     *files = (struct config_files){.indexes = json_object(),
                                    .format = options->format,
-                                   .is_single = options->paths[1] == NULL && !is_directory(options->paths[0])};
+                                   .is_single = options->paths[1] == nullptr && !is_directory(options->paths[0])};
     struct reading reading = {options, files, json_array()};
     bool is_read = files_visit(options, file_add, misnamed_note, &reading);
     for (size_t i = 0; is_read && i < json_array_size(reading.misnamed); i++) {
@@ -529,9 +529,9 @@ bool files_read(const struct config_options *options, struct config_files *files
     json_decref(reading.misnamed);
     /* `changing` lists the files that are still being written. Such a file stays in the list even if it is missing from
      * its directory, because it has only just disappeared, and may be about to return. */
-    for (int i = 0; is_read && options->changing != NULL && i < options->previous->files.count; i++) {
+    for (int i = 0; is_read && options->changing != nullptr && i < options->previous->files.count; i++) {
         const struct config_file *old = &options->previous->files.list[i];
-        is_read = json_object_get(options->changing, old->path) == NULL ||
+        is_read = json_object_get(options->changing, old->path) == nullptr ||
                   file_add(&reading, old->path, old->is_in_directory);
     }
     return is_read;
@@ -542,12 +542,12 @@ static char *pattern_resolve(struct config_files *files, const char *pattern)
 {
     const char *path = files->list[0].path;
     char *resolved = client_arena_alloc(&files->arena, 2 * strlen(path) + strlen(pattern) + 1);
-    if (resolved == NULL) {
-        return NULL;
+    if (resolved == nullptr) {
+        return nullptr;
     }
     char *end = resolved;
     for (const char *at = path; pattern[0] != '/' && at < basename(path); at++) {
-        if (strchr("*?[\\", *at) != NULL) {
+        if (strchr("*?[\\", *at) != nullptr) {
             *end++ = '\\';
         }
         *end++ = *at;
@@ -567,7 +567,7 @@ static bool pattern_refuse(struct reading *reading, const char *pattern)
     if (files->count > index) {
         files->list[index].refusal = "its directory can't be read: give the agent's user access to it";
     }
-    for (int i = 1; is_added && previous != NULL && i < previous->files.count; i++) {
+    for (int i = 1; is_added && previous != nullptr && i < previous->files.count; i++) {
         const char *path = previous->files.list[i].path;
         is_added = fnmatch(pattern, path, FNM_PATHNAME) != 0 || file_add(reading, path, true);
     }
@@ -576,19 +576,19 @@ static bool pattern_refuse(struct reading *reading, const char *pattern)
 
 bool files_include(const struct config_options *options, struct config_files *files, char *const *patterns)
 {
-    if (files->patterns != NULL) {
+    if (files->patterns != nullptr) {
         return true;
     }
     size_t count = 0;
-    while (patterns[count] != NULL) {
+    while (patterns[count] != nullptr) {
         count++;
     }
     struct reading reading = {.options = options, .files = files};
     files->patterns = (char **)client_arena_alloc(&files->arena, (count + 1) * sizeof(char *));
-    bool is_read = files->patterns != NULL;
+    bool is_read = files->patterns != nullptr;
     for (size_t i = 0; is_read && i < count; i++) {
         const char *pattern = files->patterns[i] = pattern_resolve(files, patterns[i]);
-        is_read = pattern != NULL && pattern_visit(pattern, file_add, &reading) &&
+        is_read = pattern != nullptr && pattern_visit(pattern, file_add, &reading) &&
                   (!pattern_is_unreadable(pattern) || pattern_refuse(&reading, pattern));
     }
     return is_read;
@@ -603,7 +603,7 @@ struct omission_search {
 static bool may_have_jobs(struct config_files *files, const char *path, bool is_portable)
 {
     struct config_file file = {.path = path, .is_in_directory = true};
-    bool may_have = file_read(files, &file, is_portable) != NULL || memmem(file.text, file.len, "jobs", 4) != NULL;
+    bool may_have = file_read(files, &file, is_portable) != nullptr || memmem(file.text, file.len, "jobs", 4) != nullptr;
     free(file.text);
     return may_have;
 }
@@ -615,8 +615,8 @@ static bool report_if_omitted(void *context, const char *path, bool is_in_direct
     const struct config_options *options = search->loader->options;
     char absolute[PATH_MAX];
     path_make_absolute(path, absolute);
-    bool is_being_written = json_object_get(options->changing, path) != NULL;
-    return is_being_written || files_find(search->files, absolute) != NULL || files_contain(search->files, path) ||
+    bool is_being_written = json_object_get(options->changing, path) != nullptr;
+    return is_being_written || files_find(search->files, absolute) != nullptr || files_contain(search->files, path) ||
            is_stream(path) || !may_have_jobs(search->files, path, options->is_portable) ||
            loader_report_unread(search->loader, path,
                                 "not loaded, because of its ending: list both *.yaml and *.yml in include, or append "
@@ -627,7 +627,7 @@ bool files_report_endings(struct loader *loader, struct config_files *files)
 {
     struct omission_search search = {loader, files};
     bool goes_on = true;
-    for (char *const *pattern = files->patterns; goes_on && *pattern != NULL; pattern++) {
+    for (char *const *pattern = files->patterns; goes_on && *pattern != nullptr; pattern++) {
         goes_on = other_ending_visit(*pattern, report_if_omitted, &search);
     }
     return goes_on;
@@ -635,8 +635,8 @@ bool files_report_endings(struct loader *loader, struct config_files *files)
 
 bool file_has_changed(const struct config *previous, const struct config_file *file)
 {
-    const struct config_file *old = previous != NULL ? files_find(&previous->files, file->absolute) : NULL;
-    return old == NULL || old->text == NULL || file->text == NULL || old->len != file->len ||
+    const struct config_file *old = previous != nullptr ? files_find(&previous->files, file->absolute) : nullptr;
+    return old == nullptr || old->text == nullptr || file->text == nullptr || old->len != file->len ||
            memcmp(old->text, file->text, file->len) != 0;
 }
 

@@ -24,19 +24,19 @@ static const char *default_name(struct config *config, const char *const *paths,
     char base[BASE_NAME_BYTES] = "";
     char text[BASE_NAME_BYTES + 32];
     const char *slash = strrchr(config->path, '/');
-    for (const char *at = slash != NULL ? slash : ""; *at != 0 && strlen(base) + 1 < sizeof base; at++) {
+    for (const char *at = slash != nullptr ? slash : ""; *at != 0 && strlen(base) + 1 < sizeof base; at++) {
         size_t len = strlen(base);
         base[len] = *at;
         base[len] = name_is_schedule(base) ? *at : '\0';
     }
     (void)snprintf(text, sizeof text, "%u", (unsigned)geteuid());
     uint64_t hash = crontab_hash(crontab_hash(CRONTAB_HASH_START, config->path), text);
-    for (int i = 1; paths[i] != NULL; i++) {
+    for (int i = 1; paths[i] != nullptr; i++) {
         char path[PATH_MAX];
         path_make_absolute(paths[i], path);
         hash = crontab_hash(hash, path);
     }
-    if (config->prefix != NULL && !has_prefix_key) {
+    if (config->prefix != nullptr && !has_prefix_key) {
         hash = crontab_hash(hash, config->prefix);
     }
     (void)snprintf(text, sizeof text, "%s-%08" PRIx32, base[0] != 0 ? base : "agent", (uint32_t)(hash ^ hash >> 32));
@@ -45,17 +45,17 @@ static const char *default_name(struct config *config, const char *const *paths,
 
 bool identity_read_prefix(struct loader *loader, const struct value *value)
 {
-    const char *prefix = value != NULL ? value->text : getenv("BATON_PREFIX");
-    loader->config->prefix = NULL;
-    if (prefix == NULL || prefix[0] == 0) {
+    const char *prefix = value != nullptr ? value->text : getenv("BATON_PREFIX");
+    loader->config->prefix = nullptr;
+    if (prefix == nullptr || prefix[0] == 0) {
         return true;
     }
     if (!name_is_schedule(prefix)) {
-        return loader_fail(loader, value != NULL ? value->place : loader->file, "%s: \"%.60s\" isn't " ID_RULE,
-                           value != NULL ? "prefix" : "BATON_PREFIX", prefix);
+        return loader_fail(loader, value != nullptr ? value->place : loader->file, "%s: \"%.60s\" isn't " ID_RULE,
+                           value != nullptr ? "prefix" : "BATON_PREFIX", prefix);
     }
     loader->config->prefix = client_arena_copy(&loader->config->arena, prefix);
-    return loader->config->prefix != NULL;
+    return loader->config->prefix != nullptr;
 }
 
 bool identity_read(struct loader *loader, const struct value *mapping)
@@ -64,10 +64,10 @@ bool identity_read(struct loader *loader, const struct value *mapping)
     const struct value *name = value_get(mapping, "name");
     const struct value *prefix = value_get(mapping, "prefix");
     const struct value *forget_after = value_get(mapping, "forget_after");
-    if (name != NULL && !name_is_schedule(name->text)) {
+    if (name != nullptr && !name_is_schedule(name->text)) {
         return loader_fail(loader, name->place, "name: \"%.60s\" isn't " ID_RULE, name->text);
     }
-    if (forget_after == NULL) {
+    if (forget_after == nullptr) {
         config->forget_after_ms = 7 * DAY_MS;
     } else if (config->forget_after_ms < 1000 || config->forget_after_ms > 365 * DAY_MS) {
         return loader_fail(loader, forget_after->place, "forget_after: give a duration from 1s to %s",
@@ -76,7 +76,7 @@ bool identity_read(struct loader *loader, const struct value *mapping)
     char path[PATH_MAX];
     path_make_absolute(loader->file.file, path);
     config->path = client_arena_copy(&config->arena, path);
-    return config->path != NULL && identity_read_prefix(loader, prefix) &&
-           (name != NULL || (config->name = default_name(config, loader->options->paths,
-                                                         prefix != NULL && prefix->place.line > 0)) != NULL);
+    return config->path != nullptr && identity_read_prefix(loader, prefix) &&
+           (name != nullptr || (config->name = default_name(config, loader->options->paths,
+                                                         prefix != nullptr && prefix->place.line > 0)) != nullptr);
 }

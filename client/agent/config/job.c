@@ -20,7 +20,7 @@ static int compare_texts(const void *a, const void *b)
 
 bool job_is_defined(const struct loader *loader, const char *id)
 {
-    return tfind(&(struct value){.text = (char *)id}, &loader->schedules, compare_texts) != NULL;
+    return tfind(&(struct value){.text = (char *)id}, &loader->schedules, compare_texts) != nullptr;
 }
 
 static bool register_id(struct loader *loader, const struct value *value, const char *id)
@@ -30,26 +30,26 @@ static bool register_id(struct loader *loader, const struct value *value, const 
                     id);
     }
     const struct value *const *first = tsearch(value, &loader->schedules, compare_texts);
-    if (first != NULL && (*first)->place.file != value->place.file) {
+    if (first != nullptr && (*first)->place.file != value->place.file) {
         loader->is_id_taken = true;
         loader->line_error = "another file has a job with its id";
         return loader_fail(loader, value->place, "the name \"%.60s\" already has a job, in %s:%d: rename one of them",
                            id, (*first)->place.file, (*first)->place.line);
     }
-    if (first != NULL && *first != value) {
+    if (first != nullptr && *first != value) {
         return loader_fail(loader, value->place,
                            "the name \"%.60s\" already has a job, in line %d: two jobs of one name would take each "
                            "other's firings",
                            id, (*first)->place.line);
     }
-    return first != NULL;
+    return first != nullptr;
 }
 
 static bool read_spec(struct loader *loader, const struct value *mapping, const struct value *defaults,
                       struct config_job *job)
 {
     const struct value *id = keys_get(mapping, key_find(spec_keys, "job"));
-    if (id == NULL) {
+    if (id == nullptr) {
         return loader_fail(loader, mapping->place, "\"job\" or \"schedule\" is missing");
     }
     if (!variables_read(loader, &job->environment, value_get(mapping, "environment")) ||
@@ -57,13 +57,13 @@ static bool read_spec(struct loader *loader, const struct value *mapping, const 
         return false;
     }
     const struct value *after = value_or_default(mapping, defaults, "after");
-    job->after_line = after != NULL ? after->place.line : 0;
+    job->after_line = after != nullptr ? after->place.line : 0;
     /* In a file, `kill_after: 0` selects the default. */
     job->spec.has_kill_after = job->spec.kill_after_ms != 0;
     struct spec_reader reader = job_keys_reader(loader, job);
     reader.label = "hosts";
     job->schedule = spec_complete(&reader, &job->spec, loader->config->holder);
-    return job->schedule != NULL ||
+    return job->schedule != nullptr ||
            loader_fail(loader, value_or_default(mapping, defaults, reader.label)->place, "%s", reader.why);
 }
 
@@ -123,9 +123,9 @@ static const struct zone *zone_load(struct loader *loader, const char *name, con
     const struct zone_cache_entry *newest = zones->newest;
     char why[256];
     const struct zone *zone = zone_cache_get(zones, name, loader->now_s, why, sizeof why);
-    if (zone == NULL && source != NULL) {
+    if (zone == nullptr && source != nullptr) {
         (void)loader_fail(loader, source->place, "%s: %s", source->key, why);
-    } else if (source != NULL && zones->newest != newest && strcasecmp(name, "localtime") == 0) {
+    } else if (source != nullptr && zones->newest != newest && strcasecmp(name, "localtime") == 0) {
         loader_warn(loader, source->place,
                     "%s: localtime is each host's own zone, so hosts that differ each run the job: name the zone, as "
                     "in Europe/Berlin",
@@ -141,16 +141,16 @@ static bool read_zone(struct loader *loader, const struct value *mapping, const 
 {
     const struct value *own = value_get(mapping, "timezone");
     bool is_in_cron = cron_zone[0] != 0;
-    if (is_in_cron && own != NULL && !zone_names_match(cron_zone, own->text)) {
+    if (is_in_cron && own != nullptr && !zone_names_match(cron_zone, own->text)) {
         return loader_fail(loader, own->place, "timezone: \"%.60s\" contradicts \"%s\" in cron: remove one of them",
                            own->text, cron_zone);
     }
     const struct value *source = value_or_default(mapping, defaults, is_in_cron ? "cron" : "timezone");
-    const char *name = is_in_cron ? cron_zone : source != NULL ? source->text : "UTC";
+    const char *name = is_in_cron ? cron_zone : source != nullptr ? source->text : "UTC";
     struct timetable *timetable = &job->timetable;
     timetable->zone = zone_load(loader, name, source);
-    if (timetable->zone == NULL || timetable->every_s == 0 || source == NULL) {
-        return timetable->zone != NULL;
+    if (timetable->zone == nullptr || timetable->every_s == 0 || source == nullptr) {
+        return timetable->zone != nullptr;
     }
     /* Look at both halves of the year, so that the result does not change with daylight saving time. */
     if (zone_offset(timetable->zone, loader->now_s) % timetable->every_s == 0 &&
@@ -159,7 +159,7 @@ static bool read_zone(struct loader *loader, const struct value *mapping, const 
     }
     static const char cause[] = "timezone does not move every, which counts in UTC: use cron for a local time, or set "
                                 "timezone: UTC";
-    if (own != NULL && !job->is_crontab_line) {
+    if (own != nullptr && !job->is_crontab_line) {
         return job_refuse(loader, job, source->place, cause);
     }
     loader_warn(loader, source->place, "job \"%.60s\": %s", job->spec.id, cause);
@@ -175,7 +175,7 @@ static bool mark_dst(struct loader *loader, struct config_job *job)
         return true;
     }
     job->spec.cron = client_arena_copy(&loader->config->arena, marked);
-    return job->spec.cron != NULL;
+    return job->spec.cron != nullptr;
 }
 
 /* Stores a period that has a start, such as "2w from 2027-01-03 01:00", as a canonical expression in spec.cron. The
@@ -183,9 +183,9 @@ static bool mark_dst(struct loader *loader, struct config_job *job)
 static bool spell_period(struct loader *loader, struct config_job *job)
 {
     char text[CRON_SPELLED_BYTES];
-    job->spec.every = NULL;
+    job->spec.every = nullptr;
     job->spec.cron = client_arena_copy(&loader->config->arena, cron_spell(&job->timetable.cron, text));
-    return job->spec.cron != NULL;
+    return job->spec.cron != nullptr;
 }
 
 static bool read_timetable(struct loader *loader, const struct value *mapping, const struct value *defaults,
@@ -195,17 +195,17 @@ static bool read_timetable(struct loader *loader, const struct value *mapping, c
     const struct value *every = value_get(mapping, "every");
     /* A job with `after` needs no timetable of its own: parents_resolve gives it the timetable of a job that `after`
      * names. */
-    if (cron == NULL && every == NULL && job->spec.constraints.after != NULL) {
-        return value_get(mapping, "timezone") == NULL || read_zone(loader, mapping, defaults, "", job);
+    if (cron == nullptr && every == nullptr && job->spec.constraints.after != nullptr) {
+        return value_get(mapping, "timezone") == nullptr || read_zone(loader, mapping, defaults, "", job);
     }
-    if ((cron == NULL) == (every == NULL)) {
-        return loader_fail(loader, cron != NULL ? cron->place : mapping->place,
+    if ((cron == nullptr) == (every == nullptr)) {
+        return loader_fail(loader, cron != nullptr ? cron->place : mapping->place,
                            "job \"%.60s\" needs a timetable: either cron or every", job->spec.id);
     }
-    const struct value *value = cron != NULL ? cron : every;
+    const struct value *value = cron != nullptr ? cron : every;
     char cron_zone[ZONE_NAME_BYTES] = "";
     char why[256];
-    if (cron != NULL ? !timetable_parse(value->text, &job->timetable, cron_zone, why, sizeof why)
+    if (cron != nullptr ? !timetable_parse(value->text, &job->timetable, cron_zone, why, sizeof why)
                      : !timetable_parse_every(value->text, &job->timetable, why, sizeof why)) {
         return loader_fail(loader, value->place, "%s: %s", value->key, why);
     }
@@ -257,7 +257,7 @@ static void warn_of_days(struct loader *loader, const struct value *cron, const 
                          const struct config_job *job)
 {
     struct week_step_job step = {.expression = cron->text,
-                                 .sets_either_day = either_day != NULL,
+                                 .sets_either_day = either_day != nullptr,
                                  .advice = job->is_crontab_line ? "write @every" : "replace cron with every:"};
     if (timetable_is_list(&job->timetable)) {
         step.advice = "move that expression to a job of its own, with every:";
@@ -288,7 +288,7 @@ struct config_job *job_read(struct loader *loader, struct value *mapping, const 
                              .prefix = config->prefix,
                              .line = mapping->place.line,
                              .environment = variables,
-                             .is_crontab_line = crontab_command != NULL};
+                             .is_crontab_line = crontab_command != nullptr};
     if (!keys_check(loader, mapping, SCOPE_JOB) || !read_spec(loader, mapping, defaults, &job) ||
         !dropped_check_job(loader, mapping, defaults, &job) ||
         !limits_read_job(loader, value_or_default(mapping, defaults, "limit"), &job) ||
@@ -296,15 +296,15 @@ struct config_job *job_read(struct loader *loader, struct value *mapping, const 
         (job_has_timetable(&job) && !job_check_times(loader, &job)) ||
         !command_read(loader, mapping, defaults, crontab_command, &job) ||
         !exec_check_job(loader, mapping, defaults, &job)) {
-        return NULL;
+        return nullptr;
     }
     const struct value *cron = value_get(mapping, "cron");
-    if (cron != NULL) {
+    if (cron != nullptr) {
         warn_of_days(loader, cron, value_or_default(mapping, defaults, "either_day"), &job);
     }
     struct config_job *jobs = array_grow(config->jobs, config->job_count, sizeof job);
-    if (jobs == NULL) {
-        return NULL;
+    if (jobs == nullptr) {
+        return nullptr;
     }
     config->jobs = jobs;
     jobs[config->job_count] = job;

@@ -42,7 +42,7 @@ static const struct key root_keys[] = {
 };
 
 static const struct key *const tables[] = {agent_keys, root_keys, spec_keys};
-enum { TABLES = sizeof tables / sizeof tables[0] };
+enum { TABLES = _Countof(tables) };
 
 /* Pairs of a name that other schedulers use and baton's key for it, for the hint in an "unknown key" error. */
 static const char *const synonyms[][2] = {
@@ -62,23 +62,23 @@ static const char *const synonyms[][2] = {
 static const struct key *find_in_scope(const char *name, unsigned scopes)
 {
     const struct key *key = key_find(spec_keys, name);
-    if (key != NULL) {
+    if (key != nullptr) {
         return (scopes & ((key->flags & KEY_NO_DEFAULTS) != 0 ? SCOPE_JOB : SCOPE_JOB | SCOPE_DEFAULTS)) != 0 ? key
-                                                                                                              : NULL;
+                                                                                                              : nullptr;
     }
-    key = (scopes & SCOPE_AGENT) != 0 ? key_find(agent_keys, name) : NULL;
-    return key == NULL && (scopes & SCOPE_YAML_ROOT) != 0 ? key_find(root_keys, name) : key;
+    key = (scopes & SCOPE_AGENT) != 0 ? key_find(agent_keys, name) : nullptr;
+    return key == nullptr && (scopes & SCOPE_YAML_ROOT) != 0 ? key_find(root_keys, name) : key;
 }
 
 bool key_is_in_scope(const char *name, unsigned scopes)
 {
-    return find_in_scope(name, scopes) != NULL;
+    return find_in_scope(name, scopes) != nullptr;
 }
 
 const struct value *keys_get(const struct value *mapping, const struct key *key)
 {
-    const struct value *entry = mapping != NULL ? mapping->first : NULL;
-    while (entry != NULL && !key_is_named(key, entry->key)) {
+    const struct value *entry = mapping != nullptr ? mapping->first : nullptr;
+    while (entry != nullptr && !key_is_named(key, entry->key)) {
         entry = entry->next;
     }
     return entry;
@@ -90,23 +90,23 @@ static bool fail_unknown(struct loader *loader, const struct value *value, unsig
 {
     const char *names[2 * TABLES * SPEC_KEYS_MAX] = {0};
     for (size_t i = 0, count = 0; i < TABLES; i++) {
-        for (const struct key *key = tables[i]; key->name != NULL; key++) {
+        for (const struct key *key = tables[i]; key->name != nullptr; key++) {
             if (key_is_in_scope(key->name, scopes)) {
                 names[count++] = key->name;
                 names[count] = key->alias;
-                count += key->alias != NULL;
+                count += key->alias != nullptr;
             }
         }
     }
     const char *nearest = options_nearest(value->key, names);
-    for (size_t i = 0; i < sizeof synonyms / sizeof synonyms[0]; i++) {
+    for (size_t i = 0; i < _Countof(synonyms); i++) {
         if (strcasecmp(value->key, synonyms[i][0]) == 0 && key_is_in_scope(synonyms[i][1], scopes)) {
             nearest = synonyms[i][1];
         }
     }
     char hint[64] = "";
     char cause[CONFIG_CAUSE_BYTES];
-    if (nearest != NULL) {
+    if (nearest != nullptr) {
         (void)snprintf(hint, sizeof hint, ": is \"%s\" meant?", nearest);
     }
     (void)loader_fail(loader, value->place, "there is no \"%.60s\" here%s", value->key, hint);
@@ -118,10 +118,10 @@ static bool fail_unknown(struct loader *loader, const struct value *value, unsig
 static bool check_kind(struct loader *loader, const struct key *key, const struct value *value, enum value_kind kind)
 {
     static const char *const kinds[] = {"a text", "a list, such as [a, b]", "keys with values"};
-    const char *name = value->key != NULL ? value->key : key->name;
+    const char *name = value->key != nullptr ? value->key : key->name;
     if (value->kind != kind) {
         bool is_command = kind == VALUE_LIST && strcmp(key->name, "command") == 0;
-        return loader_fail(loader, value->place, "%s\"%s\" has to be %s", value->key == NULL ? "an entry of " : "",
+        return loader_fail(loader, value->place, "%s\"%s\" has to be %s", value->key == nullptr ? "an entry of " : "",
                            name, is_command ? "a list: " COMMAND_HINT : kinds[kind]);
     }
     if (kind == VALUE_TEXT && strlen(value->text) > TEXT_BYTES_MAX) {
@@ -159,17 +159,17 @@ static bool check_shape(struct loader *loader, const struct key *key, const stru
         return loader_fail(loader, value->place, "\"%s\" has more than %d entries", key->name, (int)key->file_most);
     }
     const struct value *entry = value->first;
-    while (entry != NULL && check_kind(loader, key, entry, is_jobs ? VALUE_MAPPING : VALUE_TEXT)) {
+    while (entry != nullptr && check_kind(loader, key, entry, is_jobs ? VALUE_MAPPING : VALUE_TEXT)) {
         entry = entry->next;
     }
-    return entry == NULL;
+    return entry == nullptr;
 }
 
 bool keys_check(struct loader *loader, struct value *mapping, unsigned scopes)
 {
-    for (struct value **link = &mapping->first, *value; (value = *link) != NULL;) {
+    for (struct value **link = &mapping->first, *value; (value = *link) != nullptr;) {
         const struct key *key = find_in_scope(value->key, scopes);
-        if (key == NULL) {
+        if (key == nullptr) {
             return fail_unknown(loader, value, scopes);
         }
         const struct value *first = keys_get(mapping, key);
@@ -200,7 +200,7 @@ bool keys_check(struct loader *loader, struct value *mapping, unsigned scopes)
 static const char *given_or_variable(const char *given, const char *name)
 {
     const char *value = getenv(name);
-    return given == NULL && value != NULL && value[0] != 0 ? value : given;
+    return given == nullptr && value != nullptr && value[0] != 0 ? value : given;
 }
 
 struct baton_options config_client_options(const struct config *config)
@@ -221,19 +221,19 @@ static bool apply_client_file(struct loader *loader, struct baton_options *optio
     struct config *config = loader->config;
     struct client_file *file = &config->client_file;
     const struct config *previous = loader->options->previous;
-    bool was_used = previous != NULL && previous->client_file.state == CLIENT_FILE_USED;
-    bool is_complete = options->token_file != NULL && options->ca_file != NULL;
+    bool was_used = previous != nullptr && previous->client_file.state == CLIENT_FILE_USED;
+    bool is_complete = options->token_file != nullptr && options->ca_file != nullptr;
     if (!client_file_apply(file, options) || (was_used && !is_complete && file->state == CLIENT_FILE_INVALID)) {
         return loader_fail(loader, loader->file, "%s", file->why);
     }
-    if (was_used && options->endpoints == NULL) {
+    if (was_used && options->endpoints == nullptr) {
         return loader_fail(loader, loader->file, "client file %.300s is gone: restore it, or give endpoints",
                            previous->client_file.path);
     }
     if (file->state == CLIENT_FILE_INVALID) {
         loader_warn(loader, loader->file, "ignoring the %s", file->why);
         /* A file that this user may not read is meant for others. Any other one may hold a setting that is now lost. */
-        if ((!is_complete || options->holder == NULL) && access(file->path, R_OK) == 0 &&
+        if ((!is_complete || options->holder == nullptr) && access(file->path, R_OK) == 0 &&
             !loader_report_unread(loader, file->path,
                                   "it is invalid, so its token, CA and holder are not used: correct or remove it")) {
             return false;
@@ -265,34 +265,34 @@ static bool read_client(struct loader *loader, const struct value *mapping)
     /* --portable checks only the values in the configuration, and not the token file or CA file that it names. */
     if (loader->options->is_portable) {
         options = (struct baton_options){.endpoints = config->endpoints,
-                                         .holder = config->holder != NULL ? config->holder : "host"};
+                                         .holder = config->holder != nullptr ? config->holder : "host"};
     } else if (!apply_client_file(loader, &options)) {
         return false;
     }
-    struct baton *client = NULL;
+    struct baton *client = nullptr;
     struct baton_result result;
     bool is_open = client_open_patient(&options, &client, &result) == BATON_OK;
     enum secret_status status = is_open ? client_check_files(&options, &result) : SECRET_INVALID;
-    config->holder = is_open ? client_arena_copy(&config->arena, baton_holder(client)) : NULL;
+    config->holder = is_open ? client_arena_copy(&config->arena, baton_holder(client)) : nullptr;
     baton_close(client);
     if (status == SECRET_OK) {
-        return config->holder != NULL;
+        return config->holder != nullptr;
     }
     /* `value` is NULL if the invalid setting is not from the file, but for example from the environment. */
     const struct value *value = value_get(mapping, invalid_key(&result));
-    (void)loader_fail(loader, value != NULL ? value->place : loader->file, "%s", result.text);
-    config->awaited = status == SECRET_EMPTY ? client_arena_copy(&config->arena, loader->why) : NULL;
-    return config->awaited != NULL && config->holder != NULL;
+    (void)loader_fail(loader, value != nullptr ? value->place : loader->file, "%s", result.text);
+    config->awaited = status == SECRET_EMPTY ? client_arena_copy(&config->arena, loader->why) : nullptr;
+    return config->awaited != nullptr && config->holder != nullptr;
 }
 
 /* Joins the list of endpoints with commas, because libbaton takes them as one string. */
 static bool read_endpoints(struct config *config, const struct value *list)
 {
     char *end = config->endpoints = client_arena_alloc(&config->arena, (size_t)list->count * (TEXT_BYTES_MAX + 1));
-    for (const struct value *entry = list->first; end != NULL && entry != NULL; entry = entry->next) {
-        end = stpcpy(stpcpy(end, entry->text), entry->next != NULL ? "," : "");
+    for (const struct value *entry = list->first; end != nullptr && entry != nullptr; entry = entry->next) {
+        end = stpcpy(stpcpy(end, entry->text), entry->next != nullptr ? "," : "");
     }
-    return end != NULL;
+    return end != nullptr;
 }
 
 bool keys_read_agent(struct loader *loader, const struct value *mapping)
@@ -301,30 +301,30 @@ bool keys_read_agent(struct loader *loader, const struct value *mapping)
     config->listen = CONFIG_LISTEN;
     config->log_level = LOG_INFO;
     config->is_watched = loader->options->format != CONFIG_YAML || loader->has_include;
-    for (const struct value *value = mapping->first; value != NULL; value = value->next) {
+    for (const struct value *value = mapping->first; value != nullptr; value = value->next) {
         const struct key *key = key_find(agent_keys, value->key);
         struct spec_reader reader = {.label = value->key};
-        if (key != NULL && key->offset != 0 && !spec_read(&reader, key, value->text, NULL, config)) {
+        if (key != nullptr && key->offset != 0 && !spec_read(&reader, key, value->text, nullptr, config)) {
             return loader_fail(loader, value->place, "%s", reader.why);
         }
     }
     const struct value *level = value_get(mapping, "log_level");
-    const char *name = given_or_variable(level != NULL ? level->text : NULL, "BATON_LOG_LEVEL");
-    if (name != NULL && !log_level_parse(name, &config->log_level)) {
-        return loader_fail(loader, level != NULL ? level->place : loader->file,
+    const char *name = given_or_variable(level != nullptr ? level->text : nullptr, "BATON_LOG_LEVEL");
+    if (name != nullptr && !log_level_parse(name, &config->log_level)) {
+        return loader_fail(loader, level != nullptr ? level->place : loader->file,
                            "%s: \"%.60s\" is not one of error, warning, info, debug",
-                           level != NULL ? "log_level" : "BATON_LOG_LEVEL", name);
+                           level != nullptr ? "log_level" : "BATON_LOG_LEVEL", name);
     }
     const struct value *listen = value_get(mapping, "listen");
-    config->is_listen_given = listen != NULL;
+    config->is_listen_given = listen != nullptr;
     if (strcmp(config->listen, "off") == 0) {
-        config->listen = NULL;
-    } else if (listen != NULL && !web_parse(listen->text, &(struct web_address){0})) {
+        config->listen = nullptr;
+    } else if (listen != nullptr && !web_parse(listen->text, &(struct web_address){0})) {
         return loader_fail(loader, listen->place,
                            "listen: \"%.60s\" is neither off nor an address and a port, such as %s or [::1]:7480",
                            listen->text, CONFIG_LISTEN);
     }
     const struct value *endpoints = value_get(mapping, "endpoints");
-    return (endpoints == NULL || read_endpoints(config, endpoints)) && read_client(loader, mapping) &&
+    return (endpoints == nullptr || read_endpoints(config, endpoints)) && read_client(loader, mapping) &&
            identity_read(loader, mapping) && limits_read(loader, value_get(mapping, "limits"));
 }

@@ -16,7 +16,7 @@ static const struct config_limit *limit_find(const struct config *config, const 
             return &config->limits[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool limit_add(struct loader *loader, const struct value *entry)
@@ -26,22 +26,22 @@ static bool limit_add(struct loader *loader, const struct value *entry)
     if (!name_is_schedule(entry->key)) {
         return loader_fail(loader, entry->place, "limits: \"%.60s\" isn't " ID_RULE, entry->key);
     }
-    if (limit_find(config, entry->key) != NULL) {
+    if (limit_find(config, entry->key) != nullptr) {
         return loader_fail(loader, entry->place, "limits: \"%.60s\" appears twice", entry->key);
     }
-    if (entry->text == NULL || !options_parse_number(entry->text, &limit.slots) || limit.slots == 0 ||
+    if (entry->text == nullptr || !options_parse_number(entry->text, &limit.slots) || limit.slots == 0 ||
         limit.slots > CONFIG_JOBS_MAX) {
         return loader_fail(loader, entry->place, "limits: \"%.60s\" needs a number from 1 to %d, as in " LIMITS_HINT,
                            entry->key, CONFIG_JOBS_MAX);
     }
     config->limits[config->limit_count++] = limit;
-    return limit.name != NULL;
+    return limit.name != nullptr;
 }
 
 bool limits_read(struct loader *loader, const struct value *mapping)
 {
     struct config *config = loader->config;
-    if (mapping == NULL || mapping->count == 0) {
+    if (mapping == nullptr || mapping->count == 0) {
         return true;
     }
     if (mapping->count > LIMITS_MAX) {
@@ -49,16 +49,16 @@ bool limits_read(struct loader *loader, const struct value *mapping)
     }
     config->limits = client_arena_alloc(&config->arena, (size_t)mapping->count * sizeof *config->limits);
     const struct value *entry = mapping->first;
-    while (config->limits != NULL && entry != NULL && limit_add(loader, entry)) {
+    while (config->limits != nullptr && entry != nullptr && limit_add(loader, entry)) {
         entry = entry->next;
     }
-    return entry == NULL;
+    return entry == nullptr;
 }
 
 bool limits_read_job(struct loader *loader, const struct value *name, struct config_job *job)
 {
     const struct config *config = loader->config;
-    if (job->spec.limit_name == NULL || (job->limit = limit_find(config, job->spec.limit_name)) != NULL) {
+    if (job->spec.limit_name == nullptr || (job->limit = limit_find(config, job->spec.limit_name)) != nullptr) {
         return true;
     }
     const char *names[LIMITS_MAX + 1] = {0};
@@ -66,7 +66,7 @@ bool limits_read_job(struct loader *loader, const struct value *name, struct con
         names[i] = config->limits[i].name;
     }
     const char *nearest = options_nearest(name->text, names);
-    if (nearest != NULL) {
+    if (nearest != nullptr) {
         return loader_fail(loader, name->place, "limit: there is no \"%.60s\" in limits: is \"%s\" meant?", name->text,
                            nearest);
     }

@@ -20,7 +20,7 @@ void *array_grow(void *array, int count, size_t item_size)
  * and the path must stay the same. */
 void path_make_absolute(const char *path, char *absolute)
 {
-    if (path[0] == '/' || getcwd(absolute, PATH_MAX) == NULL || strcmp(absolute, "/") == 0) {
+    if (path[0] == '/' || getcwd(absolute, PATH_MAX) == nullptr || strcmp(absolute, "/") == 0) {
         absolute[0] = 0;
     }
     for (size_t len; *path != 0; path += len + strspn(path + len, "/")) {
@@ -62,8 +62,8 @@ void loader_warn(struct loader *loader, struct place place, const char *format, 
     render(text, place, "warning: ", format, arguments);
     va_end(arguments);
     char *copy = client_arena_copy(&config->arena, text);
-    char **warnings = copy != NULL ? array_grow((void *)config->warnings, config->warning_count, sizeof copy) : NULL;
-    if (warnings != NULL) {
+    char **warnings = copy != nullptr ? array_grow((void *)config->warnings, config->warning_count, sizeof copy) : nullptr;
+    if (warnings != nullptr) {
         config->warnings = warnings;
         warnings[config->warning_count++] = copy;
     }
@@ -79,11 +79,11 @@ struct config_error *loader_add_error(struct loader *loader, int line, const cha
                                        .prefix = config->prefix,
                                        .problem = client_arena_copy(&config->arena, problem),
                                        .message = client_arena_copy(&config->arena, message)};
-    struct config_error *errors = error.problem != NULL && error.message != NULL
+    struct config_error *errors = error.problem != nullptr && error.message != nullptr
                                       ? array_grow(config->errors, config->error_count, sizeof error)
-                                      : NULL;
-    if (errors == NULL) {
-        return NULL;
+                                      : nullptr;
+    if (errors == nullptr) {
+        return nullptr;
     }
     config->errors = errors;
     errors[config->error_count] = error;
@@ -96,14 +96,14 @@ bool loader_report_unread(struct loader *loader, const char *path, const char *c
     char absolute[PATH_MAX];
     path_make_absolute(path, absolute);
     struct config_file *file = client_arena_alloc(arena, sizeof *file);
-    if (file == NULL || (file->path = file->absolute = client_arena_copy(arena, absolute)) == NULL) {
+    if (file == nullptr || (file->path = file->absolute = client_arena_copy(arena, absolute)) == nullptr) {
         return false;
     }
     char message[CONFIG_WHY_BYTES];
     (void)snprintf(message, sizeof message, "%.400s: %s", path, cause);
     const struct config_file *source = loader->source;
     loader->source = file;
-    bool is_added = loader_add_error(loader, 0, cause, message) != NULL;
+    bool is_added = loader_add_error(loader, 0, cause, message) != nullptr;
     loader->source = source;
     return is_added;
 }
@@ -111,13 +111,13 @@ bool loader_report_unread(struct loader *loader, const char *path, const char *c
 struct value *value_add(struct loader *loader, struct value *parent, const char *key, const char *text, int line)
 {
     struct value *value = client_arena_alloc(&loader->arena, sizeof *value);
-    if (value == NULL || (text != NULL && (value->text = client_arena_copy(&loader->config->arena, text)) == NULL)) {
-        return NULL;
+    if (value == nullptr || (text != nullptr && (value->text = client_arena_copy(&loader->config->arena, text)) == nullptr)) {
+        return nullptr;
     }
-    value->kind = text != NULL ? VALUE_TEXT : VALUE_MAPPING;
+    value->kind = text != nullptr ? VALUE_TEXT : VALUE_MAPPING;
     value->place = (struct place){loader->file.file, line};
     value->key = key;
-    *(parent->last != NULL ? &parent->last->next : &parent->first) = value;
+    *(parent->last != nullptr ? &parent->last->next : &parent->first) = value;
     parent->last = value;
     parent->count++;
     return value;
@@ -125,8 +125,8 @@ struct value *value_add(struct loader *loader, struct value *parent, const char 
 
 struct value *value_get(const struct value *mapping, const char *key)
 {
-    struct value *entry = mapping != NULL ? mapping->first : NULL;
-    while (entry != NULL && strcmp(entry->key, key) != 0) {
+    struct value *entry = mapping != nullptr ? mapping->first : nullptr;
+    while (entry != nullptr && strcmp(entry->key, key) != 0) {
         entry = entry->next;
     }
     return entry;
@@ -135,7 +135,7 @@ struct value *value_get(const struct value *mapping, const char *key)
 const struct value *value_or_default(const struct value *job, const struct value *defaults, const char *key)
 {
     const struct value *own = value_get(job, key);
-    return own != NULL ? own : value_get(defaults, key);
+    return own != nullptr ? own : value_get(defaults, key);
 }
 
 bool value_is_null(const struct value *value)
@@ -145,7 +145,7 @@ bool value_is_null(const struct value *value)
 
 bool value_is_off(const struct value *value)
 {
-    return value == NULL || (value->text != NULL && (value->text[0] == 0 || value_is_null(value)));
+    return value == nullptr || (value->text != nullptr && (value->text[0] == 0 || value_is_null(value)));
 }
 
 /* The message for the cluster shows only the last PATH_SHOWN_BYTES of a file's path. The agent sends that message in
@@ -163,9 +163,9 @@ bool loader_refuse_job(struct loader *loader, struct config_job *job, const char
     path_make_absolute(loader->failed.file, absolute);
     const char *path = absolute;
     path += strlen(path) > PATH_SHOWN_BYTES ? strlen(path) - PATH_SHOWN_BYTES : 0;
-    (void)snprintf(problem, sizeof problem, "%s:%d: %s%s%s", path, loader->failed.line, key != NULL ? key : "",
-                   key != NULL ? ": " : "", cause);
+    (void)snprintf(problem, sizeof problem, "%s:%d: %s%s%s", path, loader->failed.line, key != nullptr ? key : "",
+                   key != nullptr ? ": " : "", cause);
     job->problem = client_arena_copy(&loader->config->arena, problem);
     job->error = client_arena_copy(&loader->config->arena, loader->why);
-    return job->problem != NULL && job->error != NULL;
+    return job->problem != nullptr && job->error != nullptr;
 }

@@ -207,7 +207,7 @@ bool reboot_check_job(struct loader *loader, const struct value *mapping, const 
 /* For a job that inherits its timetable from an `after` job, this is false until parents_resolve has run. */
 static inline bool job_has_timetable(const struct config_job *job)
 {
-    return job->spec.cron != NULL || job->timetable.every_s != 0;
+    return job->spec.cron != nullptr || job->timetable.every_s != 0;
 }
 
 /* Sets `needs_ms` and the default window of an @at job, and checks that the job's durations fit its window and TTL. The

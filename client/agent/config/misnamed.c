@@ -21,7 +21,7 @@ static bool is_set_aside(const char *name)
 {
     static const char *const patterns[] = {
         ".*", "*.off", "*.disabled", "*.backup", "*.bak", "*.bak[-._0-9]*", "*.old", "*.old[-._0-9]*", "*.save", "*,v"};
-    for (size_t i = 0; i < sizeof patterns / sizeof patterns[0]; i++) {
+    for (size_t i = 0; i < _Countof(patterns); i++) {
         if (fnmatch(patterns[i], name, FNM_CASEFOLD) == 0) {
             return true;
         }
@@ -56,9 +56,9 @@ bool misnamed_is_crontab(const char *path, bool has_seconds)
         return false;
     }
     char *text = calloc(SEARCHED_BYTES + 1, 1);
-    char *rest = text != NULL && read(fd, text, SEARCHED_BYTES) > 0 ? text : NULL;
+    char *rest = text != nullptr && read(fd, text, SEARCHED_BYTES) > 0 ? text : nullptr;
     bool has_job = false;
-    while (!has_job && rest != NULL) {
+    while (!has_job && rest != nullptr) {
         has_job = is_job_line(strsep(&rest, "\n"), has_seconds);
     }
     free(text);
@@ -72,7 +72,7 @@ void misnamed_describe(const char *path, char why[CONFIG_WHY_BYTES])
     int len = snprintf(renamed, PATH_MAX + NAME_MAX, "%s", path);
     char *name = renamed + (basename(path) - path);
     for (char *at = name; *at != 0; at++) {
-        if (strchr(CRONTAB_NAME_CHARACTERS, *at) == NULL) {
+        if (strchr(CRONTAB_NAME_CHARACTERS, *at) == nullptr) {
             *at = '-';
         }
     }

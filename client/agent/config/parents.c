@@ -54,7 +54,7 @@ static bool fail_cycle(struct loader *loader, const struct vertex *first)
  * job->timetable.zone is the zone from the job's own `timezone` key, or NULL. */
 static bool inherit_timetable(struct loader *loader, struct config_job *job, const struct config_job *parent)
 {
-    if (parent == NULL) {
+    if (parent == nullptr) {
         return loader->has_include ||
                loader_fail(
                    loader, place_of_after(job),
@@ -62,7 +62,7 @@ static bool inherit_timetable(struct loader *loader, struct config_job *job, con
                    job->spec.constraints.after[0], job->spec.id);
     }
     loader->involved = parent->file;
-    if (job->timetable.zone != NULL && !zone_names_match(job->timetable.zone->name, parent->timetable.zone->name)) {
+    if (job->timetable.zone != nullptr && !zone_names_match(job->timetable.zone->name, parent->timetable.zone->name)) {
         return loader_fail(loader, place_of_after(job),
                            "after: job \"%.60s\" takes the timetable of \"%.60s\", which is in %s: remove its timezone",
                            job->spec.id, parent->spec.id, parent->timetable.zone->name);
@@ -77,33 +77,33 @@ static bool inherit_timetable(struct loader *loader, struct config_job *job, con
 static bool visit(const struct graph *graph, struct vertex *vertex)
 {
     struct config_job *job = vertex->job;
-    const struct config_job *first = NULL;
-    if (vertex->is_done || job->spec.constraints.after == NULL) {
+    const struct config_job *first = nullptr;
+    if (vertex->is_done || job->spec.constraints.after == nullptr) {
         return true;
     }
-    if (vertex->parent != NULL) {
+    if (vertex->parent != nullptr) {
         return fail_cycle(graph->loader, vertex);
     }
-    for (const char *const *id = job->spec.constraints.after; *id != NULL; id++) {
+    for (const char *const *id = job->spec.constraints.after; *id != nullptr; id++) {
         struct vertex *parent = vertex_find(graph, *id);
         vertex->parent = parent;
-        if (parent != NULL && !visit(graph, parent)) {
+        if (parent != nullptr && !visit(graph, parent)) {
             return false;
         }
-        if (first == NULL && parent != NULL && job_has_timetable(parent->job)) {
+        if (first == nullptr && parent != nullptr && job_has_timetable(parent->job)) {
             first = parent->job;
         }
     }
-    vertex->parent = NULL;
+    vertex->parent = nullptr;
     vertex->is_done = true;
     return job_has_timetable(job) || inherit_timetable(graph->loader, job, first);
 }
 
 static bool check_participant(const struct graph *graph, const struct config_job *job)
 {
-    const struct vertex *other = job->spec.is_rolling ? vertex_find(graph, job->schedule) : NULL;
+    const struct vertex *other = job->spec.is_rolling ? vertex_find(graph, job->schedule) : nullptr;
     graph->loader->involved = job->file;
-    return other == NULL ||
+    return other == nullptr ||
            loader_fail(graph->loader, (struct place){other->job->file->path, other->job->line},
                        "the name \"%.60s\" belongs to the job with hosts: each in line %d: rename one of them",
                        other->id, job->line);
@@ -113,8 +113,8 @@ static bool check_participant(const struct graph *graph, const struct config_job
  * other hosts. It gets a warning, because a misspelt name would silently block the job. */
 static void warn_of_absent_parents(const struct graph *graph, const struct config_job *job)
 {
-    for (const char *const *id = job->spec.constraints.after; id != NULL && *id != NULL; id++) {
-        if (vertex_find(graph, *id) == NULL) {
+    for (const char *const *id = job->spec.constraints.after; id != nullptr && *id != nullptr; id++) {
+        if (vertex_find(graph, *id) == nullptr) {
             loader_warn(graph->loader, place_of_after(job),
                         "after: \"%.60s\" is not in this file, so \"%.60s\" starts only if it runs elsewhere", *id,
                         job->spec.id);
@@ -127,7 +127,7 @@ bool parents_resolve(struct loader *loader)
     struct config_job *jobs = loader->config->jobs;
     struct graph graph = {.loader = loader, .count = (size_t)loader->config->job_count};
     graph.vertices = client_arena_alloc(&loader->arena, (graph.count + 1) * sizeof *graph.vertices);
-    if (graph.vertices == NULL) {
+    if (graph.vertices == nullptr) {
         return false;
     }
     for (size_t i = 0; i < graph.count; i++) {

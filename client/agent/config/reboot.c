@@ -13,7 +13,7 @@
 bool state_directory_find(char path[PATH_MAX])
 {
     const char *list = getenv("STATE_DIRECTORY");
-    return list != NULL && list[0] == '/' && snprintf(path, PATH_MAX, "%.*s", (int)strcspn(list, ":"), list) < PATH_MAX;
+    return list != nullptr && list[0] == '/' && snprintf(path, PATH_MAX, "%.*s", (int)strcspn(list, ":"), list) < PATH_MAX;
 }
 
 bool reboot_can_store(char why[PROGRAM_WHY_BYTES])
@@ -39,10 +39,10 @@ bool reboot_is_permitted(const struct config *config, const struct config_job *j
 {
     static const char remedy[] =
         "as root (the packaged unit needs as-root.conf from share/doc/baton/examples), or set reboot_command";
-    if (job->spec.reboot_if == NULL || strcmp(job->spec.reboot_command[0], "systemctl") != 0) {
+    if (job->spec.reboot_if == nullptr || strcmp(job->spec.reboot_command[0], "systemctl") != 0) {
         return true;
     }
-    if (user != NULL && user->uid != 0) {
+    if (user != nullptr && user->uid != 0) {
         (void)snprintf(why, PROGRAM_WHY_BYTES, "reboot_if: \"%.60s\" may not run systemctl reboot: run the job %s",
                        user->name, remedy);
         return false;
@@ -57,20 +57,20 @@ bool reboot_check_job(struct loader *loader, const struct value *mapping, const 
     const struct value *command = value_get(mapping, "reboot_command");
     const struct value *check = value_or_default(mapping, defaults, "reboot_if");
     char why[PROGRAM_WHY_BYTES];
-    if (config_job_owner(job) != NULL && job->spec.is_rolling && !value_is_off(check)) {
+    if (config_job_owner(job) != nullptr && job->spec.is_rolling && !value_is_off(check)) {
         loader_warn(loader, mapping->place,
                     "reboot_if is ignored in the crontab of user \"%s\", since a reboot holds back all jobs of the "
                     "host: remove it, or move the job to a file of root",
                     config_job_owner(job));
         return true;
     }
-    if (job->spec.reboot_if == NULL) {
-        if (!value_is_off(command) && check == NULL) {
+    if (job->spec.reboot_if == nullptr) {
+        if (!value_is_off(command) && check == nullptr) {
             return job_refuse(loader, job, command->place,
                               "reboot_command never runs without reboot_if: add reboot_if, or remove reboot_command");
         }
         const struct value *timeout = value_get(mapping, "verify_timeout");
-        if (timeout != NULL && job->spec.verify == NULL) {
+        if (timeout != nullptr && job->spec.verify == nullptr) {
             loader_warn(loader, timeout->place, "verify_timeout has no effect without verify or reboot_if");
         }
         return true;

@@ -8,7 +8,7 @@
 
 static bool is_key(const char *text)
 {
-    return key_find(spec_keys, text) != NULL;
+    return key_find(spec_keys, text) != nullptr;
 }
 
 /* Whether `text` is a duration in exactly the form in which the loader's messages print one. */

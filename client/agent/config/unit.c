@@ -14,7 +14,7 @@
 
 bool unit_is_elsewhere(const struct config *config)
 {
-    return getenv("STATE_DIRECTORY") == NULL && strcmp(config->path, PACKAGED_FILE) == 0 &&
+    return getenv("STATE_DIRECTORY") == nullptr && strcmp(config->path, PACKAGED_FILE) == 0 &&
            (access(PACKAGED_UNIT, F_OK) == 0 || access("/usr/local" PACKAGED_UNIT, F_OK) == 0);
 }
 
@@ -24,13 +24,13 @@ static bool drop_ins_set(const char *setting)
     glob_t files = {0};
     size_t key_len = strcspn(setting, "=") + 1;
     bool is_set = false;
-    (void)glob(DROP_INS, 0, NULL, &files);
+    (void)glob(DROP_INS, 0, nullptr, &files);
     for (size_t i = 0; i < files.gl_pathc; i++) {
         FILE *file = fopen(files.gl_pathv[i], "re");
-        if (file == NULL) {
+        if (file == nullptr) {
             continue;
         }
-        for (char line[256]; fgets(line, sizeof line, file) != NULL;) {
+        for (char line[256]; fgets(line, sizeof line, file) != nullptr;) {
             line[strcspn(line, " \r\n")] = 0;
             is_set = strncmp(line, setting, key_len) == 0 ? strcmp(line, setting) == 0 : is_set;
         }

@@ -12,16 +12,16 @@ static bool add(struct loader *loader, const struct config_variable **list, cons
     const struct config_variable *previous = *list;
     struct config_variable *added =
         client_arena_alloc(&loader->config->arena, sizeof *added + strlen(name) + strlen(value) + sizeof "=");
-    if (added == NULL) {
+    if (added == nullptr) {
         return false;
     }
-    if (previous != NULL) {
+    if (previous != nullptr) {
         *added =
             (struct config_variable){previous, previous->index + 1, .shell = previous->shell, .path = previous->path};
     }
     added->is_from_file = is_from_file;
     added->value = memcpy(stpcpy(stpcpy(added->text, name), "="), value, strlen(value));
-    added->bytes = (previous != NULL ? previous->bytes : 0) + strlen(added->text) + 1;
+    added->bytes = (previous != nullptr ? previous->bytes : 0) + strlen(added->text) + 1;
     added->shell = strcmp(name, "SHELL") == 0 ? added->value : added->shell;
     added->path = strcmp(name, "PATH") == 0 ? added->value : added->path;
     *list = added;
@@ -42,11 +42,11 @@ bool variables_add_from_file(struct loader *loader, const struct config_variable
 bool variables_read(struct loader *loader, const struct config_variable **list, const struct value *mapping)
 {
     static const char expected[] = "environment: expected a mapping of names to strings: {NICE: \"10\"}";
-    if (mapping == NULL || mapping->kind != VALUE_MAPPING) {
-        return mapping == NULL || loader_fail(loader, mapping->place, expected);
+    if (mapping == nullptr || mapping->kind != VALUE_MAPPING) {
+        return mapping == nullptr || loader_fail(loader, mapping->place, expected);
     }
-    for (const struct value *entry = mapping->first; entry != NULL; entry = entry->next) {
-        if (entry->key[0] == 0 || strchr(entry->key, '=') != NULL || entry->text == NULL) {
+    for (const struct value *entry = mapping->first; entry != nullptr; entry = entry->next) {
+        if (entry->key[0] == 0 || strchr(entry->key, '=') != nullptr || entry->text == nullptr) {
             return loader_fail(loader, entry->place, expected);
         }
         if (strncmp(entry->key, "BATON_", strlen("BATON_")) == 0) {
@@ -75,11 +75,11 @@ static int compare_variables(const void *left, const void *right)
 
 char **config_job_environment(const struct config_job *job)
 {
-    size_t count = job->environment != NULL ? (size_t)job->environment->index + 1 : 0;
+    size_t count = job->environment != nullptr ? (size_t)job->environment->index + 1 : 0;
     const struct config_variable **sorted = calloc(count + 1, sizeof *sorted);
-    char **list = sorted != NULL ? calloc(count + 1, sizeof *list) : NULL;
-    if (list != NULL) {
-        for (const struct config_variable *entry = job->environment; entry != NULL; entry = entry->previous) {
+    char **list = sorted != nullptr ? calloc(count + 1, sizeof *list) : nullptr;
+    if (list != nullptr) {
+        for (const struct config_variable *entry = job->environment; entry != nullptr; entry = entry->previous) {
             sorted[entry->index] = entry;
         }
         qsort((void *)sorted, count, sizeof *sorted, compare_variables);
@@ -95,11 +95,11 @@ char **config_job_environment(const struct config_job *job)
 
 bool config_job_allows_override(const struct config_job *job, const char *name)
 {
-    if (job->spec.environment_file == NULL) {
+    if (job->spec.environment_file == nullptr) {
         return false;
     }
     size_t len = strcspn(name, "=");
-    for (const struct config_variable *entry = job->environment; entry != NULL; entry = entry->previous) {
+    for (const struct config_variable *entry = job->environment; entry != nullptr; entry = entry->previous) {
         if (entry->is_from_file && strncmp(entry->text, name, len) == 0 && entry->text[len] == '=') {
             return false;
         }
@@ -119,5 +119,5 @@ bool config_job_accepts_file(const struct config_job *job, struct environment_fi
 
 const char *config_job_owner(const struct config_job *job)
 {
-    return job->file != NULL ? job->file->owner : NULL;
+    return job->file != nullptr ? job->file->owner : nullptr;
 }

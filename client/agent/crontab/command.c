@@ -12,7 +12,7 @@ static const char *copy_line(const char *from, char *to)
         *to++ = *from;
     }
     *to = 0;
-    return *from == '%' ? from + 1 : NULL;
+    return *from == '%' ? from + 1 : nullptr;
 }
 
 /* Copies the standard input. % becomes a newline and \% becomes %; other backslashes are kept. A final newline is added
@@ -39,8 +39,8 @@ static void copy_input(const char *from, char *to)
 char *crontab_split_command(const char *command, char *line)
 {
     const char *rest = copy_line(command, line);
-    if (rest == NULL) {
-        return NULL;
+    if (rest == nullptr) {
+        return nullptr;
     }
     char *input = line + strlen(line) + 1;
     copy_input(rest, input);

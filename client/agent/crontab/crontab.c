@@ -42,7 +42,7 @@ static bool add(struct parser *parser, struct crontab_item item)
     if (crontab->count == parser->capacity) {
         parser->capacity = parser->capacity == 0 ? 64 : 2 * parser->capacity;
         struct crontab_item *items = reallocarray(crontab->items, parser->capacity, sizeof *items);
-        if (items == NULL) {
+        if (items == nullptr) {
             return fail(parser, "out of memory");
         }
         crontab->items = items;
@@ -59,7 +59,7 @@ static char *skip_blanks(char *text)
 
 static void trim_end(char *text)
 {
-    for (size_t len = strlen(text); len > 0 && strchr(BLANKS, text[len - 1]) != NULL; len--) {
+    for (size_t len = strlen(text); len > 0 && strchr(BLANKS, text[len - 1]) != nullptr; len--) {
         text[len - 1] = 0;
     }
 }
@@ -118,7 +118,7 @@ static bool parse_setting(struct parser *parser, enum crontab_kind kind, char **
         return add(parser, (struct crontab_item){kind, .name = name, .value = take_word(rest)});
     }
     char *end = strchr(value + 1, *value);
-    if (end == NULL || strchr(BLANKS, end[1]) == NULL) {
+    if (end == nullptr || strchr(BLANKS, end[1]) == nullptr) {
         return fail(parser, "%.60s: the value begins with a quote, so it must end with the same one", name);
     }
     *end = 0;
@@ -130,13 +130,13 @@ static bool parse_setting(struct parser *parser, enum crontab_kind kind, char **
  * NULL. */
 static char *after(char *text, const char *prefix)
 {
-    return strncasecmp(text, prefix, strlen(prefix)) == 0 ? skip_blanks(text + strlen(prefix)) : NULL;
+    return strncasecmp(text, prefix, strlen(prefix)) == 0 ? skip_blanks(text + strlen(prefix)) : nullptr;
 }
 
 static bool looks_like_job(const char *text)
 {
     size_t len = strspn(text, "0123456789*?/,-" BLANKS);
-    return text[0] == '@' || (len >= strlen("0 0 * ") && memchr(text, '*', len) != NULL);
+    return text[0] == '@' || (len >= strlen("0 0 * ") && memchr(text, '*', len) != nullptr);
 }
 
 /* Whether `text` consists only of KEY=VALUE pairs, up to its end or another #. An ordinary sentence that mentions a
@@ -149,8 +149,8 @@ static bool looks_like_settings(char *text)
             return false;
         }
         char *value = skip_blanks(equals + 1);
-        char *closing = is_quote(*value) ? strchr(value + 1, *value) : NULL;
-        text = closing != NULL ? closing : value;
+        char *closing = is_quote(*value) ? strchr(value + 1, *value) : nullptr;
+        text = closing != nullptr ? closing : value;
         text = skip_blanks(text + strcspn(text, BLANKS));
     } while (*text != 0 && *text != '#');
     return true;
@@ -164,19 +164,19 @@ static const char *find_intended_prefix(char *text, char **settings)
         {"defaults", "baton defaults:"}, {"default", "baton defaults:"}, {"", "baton:"}};
     static const char separators[] = BLANKS ":;,._-";
     char *second = after(text, "baton");
-    for (size_t i = 0; second != NULL && i < sizeof forms / sizeof forms[0]; i++) {
+    for (size_t i = 0; second != nullptr && i < _Countof(forms); i++) {
         char *rest = after(second + strspn(second, separators), forms[i][0]);
-        if (rest == NULL) {
+        if (rest == nullptr) {
             continue;
         }
         rest += strspn(rest, separators);
-        bool begins_word = strchr(BLANKS ":;", rest[-1]) != NULL; /* false for a comment such as BATON_TTL=1m */
+        bool begins_word = strchr(BLANKS ":;", rest[-1]) != nullptr; /* false for a comment such as BATON_TTL=1m */
         if (begins_word && looks_like_settings(rest)) {
             *settings = rest;
             return forms[i][1];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Adds the settings of a comment with a mistyped beginning: all of them, or none if one can't be obeyed. */
@@ -186,8 +186,8 @@ static bool parse_mistyped(struct parser *parser, const char *intended, char *re
     const size_t count = crontab->count;
     enum crontab_kind kind = strcmp(intended, "baton:") == 0 ? CRONTAB_SETTING : CRONTAB_DEFAULT;
     while (*rest != 0) {
-        struct crontab_item *item = parse_setting(parser, kind, &rest) ? &crontab->items[crontab->count - 1] : NULL;
-        if (item == NULL || !crontab_may_obey(item->name, item->value)) {
+        struct crontab_item *item = parse_setting(parser, kind, &rest) ? &crontab->items[crontab->count - 1] : nullptr;
+        if (item == nullptr || !crontab_may_obey(item->name, item->value)) {
             crontab->count = count;
             return add(parser, (struct crontab_item){CRONTAB_MISTYPED, .intended = intended});
         }
@@ -199,11 +199,11 @@ static bool parse_mistyped(struct parser *parser, const char *intended, char *re
 static bool parse_comment(struct parser *parser, char *text)
 {
     char *rest = after(text, "baton:");
-    enum crontab_kind kind = rest != NULL ? CRONTAB_SETTING : CRONTAB_DEFAULT;
-    rest = rest != NULL ? rest : after(text, "baton defaults:");
-    if (rest == NULL) {
+    enum crontab_kind kind = rest != nullptr ? CRONTAB_SETTING : CRONTAB_DEFAULT;
+    rest = rest != nullptr ? rest : after(text, "baton defaults:");
+    if (rest == nullptr) {
         const char *prefix = find_intended_prefix(text, &rest);
-        if (prefix != NULL) {
+        if (prefix != nullptr) {
             return parse_mistyped(parser, prefix, rest);
         }
         return !looks_like_job(text) || add(parser, (struct crontab_item){.kind = CRONTAB_DISABLED});
@@ -264,7 +264,7 @@ static bool is_weekday(const char *text)
 {
     static const char *const days[] = {"sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"};
     size_t len = strcspn(text, BLANKS "0123456789*?/,-#Ll");
-    for (size_t i = 0; len >= 3 && i < sizeof days / sizeof days[0]; i++) {
+    for (size_t i = 0; len >= 3 && i < _Countof(days); i++) {
         if (strncasecmp(text, days[i], len) == 0) {
             return true;
         }
@@ -294,9 +294,9 @@ static bool begins_with_time_field(const char *text)
 
 static bool parse_job(struct parser *parser, char *line)
 {
-    if (strchr("0123456789*?@", line[0]) == NULL) {
+    if (strchr("0123456789*?@", line[0]) == nullptr) {
         return fail(parser, "\"%.60s\" is neither a job (five time fields and a command) nor NAME=value%s", line,
-                    strchr(line, '=') != NULL ? "; a value that begins with a quote must end with it" : "");
+                    strchr(line, '=') != nullptr ? "; a value that begins with a quote must end with it" : "");
     }
     bool may_have_year = parser->has_seconds && line[0] != '@';
     bool has_seconds =
@@ -306,7 +306,7 @@ static bool parse_job(struct parser *parser, char *line)
         strcmp(take_word(&line), "*") != 0) {
         return fail(parser, "the last of six or seven time fields is the year, which must be *; seconds need seven");
     }
-    if (strstr(job.timetable, NO_BREAK_SPACE) != NULL) {
+    if (strstr(job.timetable, NO_BREAK_SPACE) != nullptr) {
         return fail(parser, "the time fields have a no-break space, as text from a web page can: use plain spaces");
     }
     if (begins_with_time_field(line)) {
@@ -314,7 +314,7 @@ static bool parse_job(struct parser *parser, char *line)
             parser,
             "a crontab line has five time fields, without seconds or years; --seconds reads those of supercronic");
     }
-    job.user = parser->has_users ? take_word(&line) : NULL;
+    job.user = parser->has_users ? take_word(&line) : nullptr;
     trim_end(line);
     job.command = line;
     if (line[0] == 0 || line[0] == '%') {
@@ -345,7 +345,7 @@ static int compare_jobs(const void *left, const void *right)
     const struct crontab_item *b = right;
     int order = strcmp(a->command, b->command);
     order = order != 0 ? order : strcmp(a->timetable, b->timetable);
-    return order != 0 || a->user == NULL ? order : strcmp(a->user, b->user);
+    return order != 0 || a->user == nullptr ? order : strcmp(a->user, b->user);
 }
 
 static void keep_item(void *item)
@@ -355,12 +355,12 @@ static void keep_item(void *item)
 
 static bool count_repeats(struct parser *parser)
 {
-    void *tree = NULL; /* a tsearch tree with the latest job of each set of identical jobs */
+    void *tree = nullptr; /* a tsearch tree with the latest job of each set of identical jobs */
     bool has_memory = true;
     for (size_t i = 0; has_memory && i < parser->crontab->count; i++) {
         struct crontab_item *item = &parser->crontab->items[i];
         struct crontab_item **latest = item->kind == CRONTAB_JOB ? tsearch(item, &tree, compare_jobs) : &item;
-        has_memory = latest != NULL;
+        has_memory = latest != nullptr;
         if (has_memory && *latest != item) {
             item->repeats = (*latest)->repeats + 1;
             *latest = item;
@@ -381,7 +381,7 @@ static bool parse_file(struct parser parser, char *text, size_t len)
             return fail(&parser, "the line contains a NUL byte: save the file as UTF-8, not UTF-16");
         }
         line[line_len > 0 && line[line_len - 1] == '\r' ? line_len - 1 : line_len] = 0;
-        if (strchr(line, '\r') != NULL) {
+        if (strchr(line, '\r') != nullptr) {
             return fail(&parser, "the line has a carriage return in it: end lines with LF or CRLF");
         }
         if (!parse_line(&parser, line)) {

@@ -36,7 +36,7 @@ static bool matches(const char *text, const char *pattern)
     if (regcomp(&regex, pattern, REG_EXTENDED | REG_NOSUB) != 0) {
         return false;
     }
-    bool is_match = regexec(&regex, text, 0, NULL, 0) == 0;
+    bool is_match = regexec(&regex, text, 0, nullptr, 0) == 0;
     regfree(&regex);
     return is_match;
 }
@@ -65,11 +65,11 @@ static const char *skip_part(const char *at)
             if (*at == quote) {
                 quote = 0;
             }
-        } else if (strchr("'\"`", *at) != NULL) {
+        } else if (strchr("'\"`", *at) != nullptr) {
             quote = *at;
-        } else if (strchr("([{", *at) != NULL) {
+        } else if (strchr("([{", *at) != nullptr) {
             depth++;
-        } else if (strchr(")]}", *at) != NULL) {
+        } else if (strchr(")]}", *at) != nullptr) {
             depth--;
         }
         at++;
@@ -81,10 +81,10 @@ static bool ends_command(const char *command, const char *at)
 {
     bool is_first = at == command;
     if (*at == '#') {
-        return is_first || strchr(BLANKS, at[-1]) != NULL;
+        return is_first || strchr(BLANKS, at[-1]) != nullptr;
     }
     if (*at == '&' || *at == '|') { /* an operator, unless part of a redirection such as 2>&1 or &>log */
-        return (is_first || strchr("<>", at[-1]) == NULL) && strncmp(at, "&>", 2) != 0;
+        return (is_first || strchr("<>", at[-1]) == nullptr) && strncmp(at, "&>", 2) != 0;
     }
     return *at == 0 || *at == ';' || *at == '\n';
 }
@@ -131,15 +131,15 @@ static char *take_word(char **rest)
 {
     char *word = *rest + strspn(*rest, BLANKS);
     char *end = word;
-    while (*end != 0 && strchr(BLANKS, *end) == NULL) {
+    while (*end != 0 && strchr(BLANKS, *end) == nullptr) {
         end += skip_part(end) - end;
     }
     if (end == word) {
-        return NULL;
+        return nullptr;
     }
     *rest = *end != 0 ? end + 1 : end;
     *end = 0;
-    if (end - word >= 2 && strchr("'\"", *word) != NULL && skip_part(word) == end) {
+    if (end - word >= 2 && strchr("'\"", *word) != nullptr && skip_part(word) == end) {
         end[-1] = 0;
         word++;
     }
@@ -152,7 +152,7 @@ static char *take_word(char **rest)
  * fail if they are false: a test for a file whose name contains the date, and a comparison of an age in seconds. */
 static bool is_date_test(const char *text)
 {
-    return strstr(text, "date") != NULL &&
+    return strstr(text, "date") != nullptr &&
            matches(text, "^(" TEST "|\\(\\().*(\\$\\(|`) *([A-Z_]+=[^ ]* +)*" BIN "date ") &&
            !matches(text, "^[^ ]+ +(! +)?-[a-z] ") && !matches(text, "%s.* -[lg][te] | -[lg][te] .*%s");
 }
@@ -161,7 +161,7 @@ static bool is_date_test(const char *text)
  * also be true under systemd. */
 static bool is_systemd_test(const char *text)
 {
-    return strstr(text, "/run/systemd") != NULL && !matches(text, " (-o|\\|\\|) ") &&
+    return strstr(text, "/run/systemd") != nullptr && !matches(text, " (-o|\\|\\|) ") &&
            (matches(text, "^" TEST " (.* )?" NOT SYSTEMD "( |$)") ||
             matches(text, "^! +" TEST " +" SYSTEMD "( +]]?)? *$"));
 }
@@ -170,13 +170,13 @@ static const char *check_guard(const struct command *command)
 {
     char text[256];
     (void)snprintf(text, sizeof text, "%.*s", (int)command->len, command->text);
-    for (char *tab = text; (tab = strchr(tab, '\t')) != NULL;) {
+    for (char *tab = text; (tab = strchr(tab, '\t')) != nullptr;) {
         *tab = ' ';
     }
     if (is_date_test(text)) {
         return date_warning;
     }
-    return is_systemd_test(text) ? systemd_warning : NULL;
+    return is_systemd_test(text) ? systemd_warning : nullptr;
 }
 
 /* Whether grep's `arguments` make it a filter that drops lines: they have -v, but not -q. With -q, grep prints nothing,
@@ -185,15 +185,15 @@ static bool drops_lines(char *arguments)
 {
     bool inverts = false;
     bool is_quiet = false;
-    for (const char *word; (word = take_word(&arguments)) != NULL && strcmp(word, "--") != 0;) {
+    for (const char *word; (word = take_word(&arguments)) != nullptr && strcmp(word, "--") != 0;) {
         if (strncmp(word, "--", 2) == 0) {
             inverts = inverts || strncmp(word, "--inv", strlen("--inv")) == 0;
             is_quiet = is_quiet || strcmp(word, "--quiet") == 0 || strcmp(word, "--silent") == 0;
         } else if (word[0] == '-') {
             /* These options take a value: the rest of the word, or else the next word. */
             size_t flags = strcspn(word, "efmdABCD");
-            inverts = inverts || memchr(word, 'v', flags) != NULL;
-            is_quiet = is_quiet || memchr(word, 'q', flags) != NULL;
+            inverts = inverts || memchr(word, 'v', flags) != nullptr;
+            is_quiet = is_quiet || memchr(word, 'q', flags) != nullptr;
             if (strlen(word) == flags + 1) {
                 (void)take_word(&arguments);
             }
@@ -206,10 +206,10 @@ static bool drops_lines(char *arguments)
 static bool is_grep_filter(char *text)
 {
     const char *program = take_word(&text);
-    while (program != NULL && strchr(program, '=') != NULL) { /* skip assignments, as in LC_ALL=C grep */
+    while (program != nullptr && strchr(program, '=') != nullptr) { /* skip assignments, as in LC_ALL=C grep */
         program = take_word(&text);
     }
-    return program != NULL && matches(program, "(^|/)[ef]?grep$") && drops_lines(text);
+    return program != nullptr && matches(program, "(^|/)[ef]?grep$") && drops_lines(text);
 }
 
 /* Returns the LINE inside a command of the form (LINE), { LINE; } or sh -c 'LINE', else NULL. Modifies `text`. */
@@ -217,13 +217,13 @@ static const char *find_inner_line(char *text)
 {
     if (*text == '(' || *text == '{') {
         text[skip_part(text) - text - 1] = 0;
-        return *text != 0 ? text + 1 : NULL;
+        return *text != 0 ? text + 1 : nullptr;
     }
-    if (strpbrk(text, "'\"") == NULL || !matches(text, "(^|[ /])((ba|da|z)?sh|flock|su|runuser) ")) {
-        return NULL;
+    if (strpbrk(text, "'\"") == nullptr || !matches(text, "(^|[ /])((ba|da|z)?sh|flock|su|runuser) ")) {
+        return nullptr;
     }
     const char *word = take_word(&text);
-    while (word != NULL && (word[0] != '-' || word[1] == '-' || word[strlen(word) - 1] != 'c')) {
+    while (word != nullptr && (word[0] != '-' || word[1] == '-' || word[strlen(word) - 1] != 'c')) {
         word = take_word(&text);
     }
     return take_word(&text);
@@ -234,12 +234,12 @@ static const char *check_line(const char *line, int nesting);
 static const char *check_last_command(const struct command *command, int nesting)
 {
     char *text = strndup(command->text, command->len);
-    const char *warning = NULL;
-    if (text != NULL && command->reads_pipe && is_grep_filter(text)) {
+    const char *warning = nullptr;
+    if (text != nullptr && command->reads_pipe && is_grep_filter(text)) {
         warning = grep_warning;
-    } else if (text != NULL && nesting < NESTING_MAX) {
+    } else if (text != nullptr && nesting < NESTING_MAX) {
         const char *inner = find_inner_line(memcpy(text, command->text, command->len));
-        warning = inner != NULL ? check_line(inner, nesting + 1) : NULL;
+        warning = inner != nullptr ? check_line(inner, nesting + 1) : nullptr;
     }
     free(text);
     return warning;
@@ -249,20 +249,20 @@ static const char *check_last_command(const struct command *command, int nesting
  * command in the final chain of && fails. So the function checks the last command, and the tests in that chain. */
 static const char *check_line(const char *line, int nesting)
 {
-    const char *guard_warning = NULL;
+    const char *guard_warning = nullptr;
     struct command command = {.text = line};
     for (enum separator before = SEPARATOR_END; command_advance(&command); before = command.next) {
         if (before != SEPARATOR_AND && before != SEPARATOR_PIPE) {
-            guard_warning = NULL;
+            guard_warning = nullptr;
         }
-        if (guard_warning == NULL && command.next == SEPARATOR_AND) {
+        if (guard_warning == nullptr && command.next == SEPARATOR_AND) {
             guard_warning = check_guard(&command);
         }
     }
     if (command.next == SEPARATOR_BACKGROUND) {
-        return NULL;
+        return nullptr;
     }
-    if (guard_warning != NULL || command.is_negated) {
+    if (guard_warning != nullptr || command.is_negated) {
         return guard_warning;
     }
     return check_last_command(&command, nesting);

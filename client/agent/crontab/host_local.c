@@ -13,23 +13,23 @@
 static bool is_in_url(const char *command, const char *at)
 {
     const char *start = at;
-    while (start > command && strchr(SEPARATORS, start[-1]) == NULL) {
+    while (start > command && strchr(SEPARATORS, start[-1]) == nullptr) {
         start--;
     }
-    return memmem(start, (size_t)(at - start), "://", strlen("://")) != NULL;
+    return memmem(start, (size_t)(at - start), "://", strlen("://")) != nullptr;
 }
 
 /* Finds `word` in `command`, as a whole word or as the last component of a path, but not in a URL. Returns the text
  * after it, or NULL if it is not found. */
 static const char *find_word(const char *command, const char *word)
 {
-    for (const char *at = command; (at = strstr(at, word)) != NULL; at++) {
-        if ((at == command || strchr(SEPARATORS "/", at[-1]) != NULL) && strchr(SEPARATORS, at[strlen(word)]) != NULL &&
+    for (const char *at = command; (at = strstr(at, word)) != nullptr; at++) {
+        if ((at == command || strchr(SEPARATORS "/", at[-1]) != nullptr) && strchr(SEPARATORS, at[strlen(word)]) != nullptr &&
             !is_in_url(command, at)) {
             return at + strlen(word);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool continues_name(char c)
@@ -40,7 +40,7 @@ static bool continues_name(char c)
 /* Whether `command` refers to the host name or address `host`. A mail address such as root@localhost doesn't count. */
 static bool has_host(const char *command, const char *host)
 {
-    for (const char *at = command; (at = strstr(at, host)) != NULL; at++) {
+    for (const char *at = command; (at = strstr(at, host)) != nullptr; at++) {
         bool is_option_value = at - command >= 2 && at[-2] == '-' && at[-1] == 'h';
         bool is_mail_address = at > command && at[-1] == '@' && at[strlen(host)] != ':' && !is_in_url(command, at);
         if ((at == command || is_option_value || !continues_name(at[-1])) && !continues_name(at[strlen(host)]) &&
@@ -55,16 +55,16 @@ static bool has_host(const char *command, const char *host)
  * ignored. */
 static bool is_one_of(const char *word, size_t len, const char *const *list)
 {
-    while (len > 0 && strchr("\"')", word[len - 1]) != NULL) {
+    while (len > 0 && strchr("\"')", word[len - 1]) != nullptr) {
         len--;
     }
-    for (; len > 0 && strchr("\"'", *word) != NULL; len--) {
+    for (; len > 0 && strchr("\"'", *word) != nullptr; len--) {
         word++;
     }
-    while (*list != NULL && (strlen(*list) != len || strncmp(word, *list, len) != 0)) {
+    while (*list != nullptr && (strlen(*list) != len || strncmp(word, *list, len) != 0)) {
         list++;
     }
-    return *list != NULL;
+    return *list != nullptr;
 }
 
 /* Whether the arguments of a backup program, from `at` to the end of that command, name /, /etc or /home as a source.
@@ -72,11 +72,11 @@ static bool is_one_of(const char *word, size_t len, const char *const *list)
  * with the directory after the URL, duplicity restores or verifies. */
 static bool backs_up_host(const char *at, const char *action)
 {
-    static const char *const sources[] = {"/", "/*", "/etc", "/etc/", "/etc/*", "/home", "/home/", "/home/*", NULL};
-    static const char *const exclusions[] = {"--exclude", "--iexclude", "-e", NULL};
-    bool takes_sources = action == NULL;
+    static const char *const sources[] = {"/", "/*", "/etc", "/etc/", "/etc/*", "/home", "/home/", "/home/*", nullptr};
+    static const char *const exclusions[] = {"--exclude", "--iexclude", "-e", nullptr};
+    bool takes_sources = action == nullptr;
     bool is_excluded = false;
-    while (strchr(";&|\n#", *at) == NULL) {
+    while (strchr(";&|\n#", *at) == nullptr) {
         size_t len = strcspn(at, " \t\n;&|\\");
         if (len == 0) {
             at += at[0] == '\\' && at[1] == '\n' ? 2 : 1;
@@ -85,10 +85,10 @@ static bool backs_up_host(const char *at, const char *action)
         if (takes_sources && !is_excluded && is_one_of(at, len, sources)) {
             return true;
         }
-        if (action == NULL && memmem(at, len, "://", strlen("://")) != NULL) {
+        if (action == nullptr && memmem(at, len, "://", strlen("://")) != nullptr) {
             return false;
         }
-        takes_sources = takes_sources || is_one_of(at, len, (const char *[]){action, NULL});
+        takes_sources = takes_sources || is_one_of(at, len, (const char *[]){action, nullptr});
         is_excluded = is_one_of(at, len, exclusions);
         at += len;
     }
@@ -99,16 +99,16 @@ static const char *find_host_backup(const char *command)
 {
     static const struct {
         const char *program, *action;
-    } tools[] = {{"restic", "backup"}, {"borg", "create"}, {"duplicity", NULL}};
-    for (size_t i = 0; i < sizeof tools / sizeof tools[0]; i++) {
-        for (const char *rest = command; (rest = find_word(rest, tools[i].program)) != NULL;
+    } tools[] = {{"restic", "backup"}, {"borg", "create"}, {"duplicity", nullptr}};
+    for (size_t i = 0; i < _Countof(tools); i++) {
+        for (const char *rest = command; (rest = find_word(rest, tools[i].program)) != nullptr;
              rest += strcspn(rest, ";&|\n")) {
             if (backs_up_host(rest, tools[i].action)) {
                 return tools[i].program;
             }
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const char *host_local_program(const char *command)
@@ -181,18 +181,18 @@ const char *host_local_program(const char *command)
                                              {"redis-cli", "BGSAVE"}};
     static const char *const hosts[] = {"localhost", "localhost.localdomain", "127.0.0.1", "127.0.1.1", "0.0.0.0",
                                         "::1"};
-    for (size_t i = 0; i < sizeof programs / sizeof programs[0]; i++) {
-        if (find_word(command, programs[i]) != NULL) {
+    for (size_t i = 0; i < _Countof(programs); i++) {
+        if (find_word(command, programs[i]) != nullptr) {
             return programs[i];
         }
     }
-    for (size_t i = 0; i < sizeof actions / sizeof actions[0]; i++) {
+    for (size_t i = 0; i < _Countof(actions); i++) {
         const char *rest = find_word(command, actions[i][0]);
-        if (rest != NULL && find_word(rest, actions[i][1]) != NULL) {
+        if (rest != nullptr && find_word(rest, actions[i][1]) != nullptr) {
             return actions[i][0];
         }
     }
-    for (size_t i = 0; i < sizeof hosts / sizeof hosts[0]; i++) {
+    for (size_t i = 0; i < _Countof(hosts); i++) {
         if (has_host(command, hosts[i])) {
             return hosts[i];
         }
@@ -203,7 +203,7 @@ const char *host_local_program(const char *command)
 bool host_local_next_variable(const char **at, char name[HOST_LOCAL_NAME_BYTES])
 {
     const char *dollar = strchr(*at, '$');
-    if (dollar == NULL) {
+    if (dollar == nullptr) {
         return false;
     }
     size_t len = 0;
@@ -223,12 +223,12 @@ bool host_local_is_packaged(const char *path)
     }
     char program[] = "/usr/bin/dpkg-query";
     char option[] = "--search";
-    char *const arguments[] = {program, option, (char *)path, NULL};
-    char *const environment[] = {NULL};
+    char *const arguments[] = {program, option, (char *)path, nullptr};
+    char *const environment[] = {nullptr};
     pid_t pid = 0;
     bool is_started = posix_spawn_file_actions_addopen(&quiet, STDOUT_FILENO, "/dev/null", O_WRONLY, 0) == 0 &&
                       posix_spawn_file_actions_adddup2(&quiet, STDOUT_FILENO, STDERR_FILENO) == 0 &&
-                      posix_spawn(&pid, program, &quiet, NULL, arguments, environment) == 0;
+                      posix_spawn(&pid, program, &quiet, nullptr, arguments, environment) == 0;
     (void)posix_spawn_file_actions_destroy(&quiet);
     int status = -1;
     while (is_started && waitpid(pid, &status, 0) < 0 && errno == EINTR) {

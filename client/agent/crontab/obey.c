@@ -11,13 +11,13 @@
 bool crontab_may_obey(const char *name, const char *value)
 {
     const struct key *key = key_find(spec_keys, name);
-    if (key == NULL || strcmp(key->name, "job") == 0) {
+    if (key == nullptr || strcmp(key->name, "job") == 0) {
         return false;
     }
-    struct client_arena *arena = NULL;
+    struct client_arena *arena = nullptr;
     struct spec_reader reader = {.source = SPEC_CRONTAB, .arena = &arena, .label = name};
     struct spec spec = {0};
-    bool is_valid = spec_read(&reader, key, value, NULL, &spec);
+    bool is_valid = spec_read(&reader, key, value, nullptr, &spec);
     client_arena_close(arena);
     return is_valid;
 }

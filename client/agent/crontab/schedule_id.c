@@ -22,7 +22,7 @@ uint64_t crontab_hash(uint64_t hash, const char *text)
 static uint64_t hash_job(const struct crontab_item *job)
 {
     uint64_t hash = crontab_hash(CRONTAB_HASH_START, job->timetable);
-    return crontab_hash(crontab_hash(hash, job->user != NULL ? job->user : ""), job->command);
+    return crontab_hash(crontab_hash(hash, job->user != nullptr ? job->user : ""), job->command);
 }
 
 /* Whether the `len` bytes at `word` are one of `words`, a string with a space before and after each word. */
@@ -30,7 +30,7 @@ static bool is_among(const char *word, size_t len, const char *words)
 {
     char needle[16];
     return len + 3 <= sizeof needle && snprintf(needle, sizeof needle, " %.*s ", (int)len, word) > 0 &&
-           strstr(words, needle) != NULL;
+           strstr(words, needle) != nullptr;
 }
 
 /* Finds the word that names the line's real program, such as run-parts in "cd / && run-parts /etc/cron.hourly". It
@@ -42,7 +42,7 @@ static const char *find_program(const char *at, size_t *len)
         *len = strcspn(at, " \t;&|()<>\"'%");
         if (is_among(at, *len, " test [ [[ cd command sleep . source export umask set ")) {
             at += strcspn(at, ";&|");
-        } else if (is_among(at, *len, " if then exec ") || memchr(at, '=', *len) != NULL) {
+        } else if (is_among(at, *len, " if then exec ") || memchr(at, '=', *len) != nullptr) {
             at += *len;
         } else {
             return at;
@@ -58,7 +58,7 @@ static void name_word(const char *word, size_t len, char name[PROGRAM_BYTES])
     for (size_t i = 0; i < len; i++) {
         if (word[i] == '/') {
             used = 0;
-        } else if (used + 1 < PROGRAM_BYTES && strchr(NAME_CHARACTERS, word[i]) != NULL) {
+        } else if (used + 1 < PROGRAM_BYTES && strchr(NAME_CHARACTERS, word[i]) != nullptr) {
             name[used++] = word[i];
         }
     }
@@ -101,7 +101,7 @@ static const char *word_end(const struct crontab_item *job, const char *word)
     size_t depth = 0;
     bool follows_dollar = false;
     const char *at = word;
-    for (; *at != 0 && (depth > 0 || strchr(at == word ? " \t;&|<>()" : " \t;&|<>)", *at) == NULL);
+    for (; *at != 0 && (depth > 0 || strchr(at == word ? " \t;&|<>()" : " \t;&|<>)", *at) == nullptr);
          at = next_character(job, at)) {
         bool is_dollar = *at == '$';
         char opened = closer_of(at, follows_dollar, closers[depth]);
@@ -127,10 +127,10 @@ static bool begins_value(const char *word, size_t len)
     bool has_operator = false;
     bool has_substitution = false;
     for (size_t i = 0; i < len; i++) {
-        has_operator = has_operator || strchr(";&|", word[i]) != NULL;
+        has_operator = has_operator || strchr(";&|", word[i]) != nullptr;
         has_substitution = has_substitution || word[i] == '`' || (word[i] == '$' && word[i + 1] == '(');
     }
-    return memchr(word, '=', len) != NULL || (has_operator && !has_substitution);
+    return memchr(word, '=', len) != nullptr || (has_operator && !has_substitution);
 }
 
 /* The PROGRAM part of a job's id: as this release derives it, and as releases up to 0.5.0 do. */
@@ -177,7 +177,7 @@ static const char *find_hash(const char *id, const char *program)
 {
     char head[CRONTAB_ID_BYTES];
     size_t len = (size_t)snprintf(head, sizeof head, "cron.%s-", program);
-    return strncmp(id, head, len) == 0 && strspn(id + len, "0123456789abcdef") == HASH_DIGITS ? id + len : NULL;
+    return strncmp(id, head, len) == 0 && strspn(id + len, "0123456789abcdef") == HASH_DIGITS ? id + len : nullptr;
 }
 
 static bool names_differ(const struct names *names)
@@ -188,12 +188,12 @@ static bool names_differ(const struct names *names)
 bool crontab_legacy_id(const struct crontab_item *job, const char *id, char legacy[CRONTAB_ID_BYTES])
 {
     const struct names names = names_of(job);
-    const char *hash = names_differ(&names) ? find_hash(id, names.current) : NULL;
-    return hash != NULL && snprintf(legacy, CRONTAB_ID_BYTES, "cron.%s-%s", names.legacy, hash) < CRONTAB_ID_BYTES;
+    const char *hash = names_differ(&names) ? find_hash(id, names.current) : nullptr;
+    return hash != nullptr && snprintf(legacy, CRONTAB_ID_BYTES, "cron.%s-%s", names.legacy, hash) < CRONTAB_ID_BYTES;
 }
 
 bool crontab_id_is_legacy(const struct crontab_item *job, const char *id)
 {
     const struct names names = names_of(job);
-    return names_differ(&names) && find_hash(id, names.legacy) != NULL;
+    return names_differ(&names) && find_hash(id, names.legacy) != nullptr;
 }

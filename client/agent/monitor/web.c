@@ -23,19 +23,19 @@ bool web_parse(const char *text, struct web_address *address)
 {
     char host[64];
     const char *colon = strrchr(text, ':');
-    size_t len = colon != NULL ? (size_t)(colon - text) : sizeof host;
+    size_t len = colon != nullptr ? (size_t)(colon - text) : sizeof host;
     if (len >= sizeof host) {
         return false;
     }
     bool is_bracketed = len >= 2 && text[0] == '[' && text[len - 1] == ']';
     memcpy(host, is_bracketed ? text + 1 : text, len);
     host[is_bracketed ? len - 2 : len] = 0;
-    if (!is_bracketed && strchr(host, ':') != NULL) {
+    if (!is_bracketed && strchr(host, ':') != nullptr) {
         return false; /* in an address such as 1:2:3, the port would be ambiguous */
     }
     struct addrinfo wanted = {.ai_flags = AI_NUMERICHOST | AI_NUMERICSERV | AI_PASSIVE, .ai_socktype = SOCK_STREAM};
     struct addrinfo *found;
-    if (colon[1] == 0 || getaddrinfo(host[0] != 0 ? host : NULL, colon + 1, &wanted, &found) != 0) {
+    if (colon[1] == 0 || getaddrinfo(host[0] != 0 ? host : nullptr, colon + 1, &wanted, &found) != 0) {
         return false;
     }
     memcpy(&address->socket, found->ai_addr, found->ai_addrlen);
@@ -65,7 +65,7 @@ static enum MHD_Result reply(struct MHD_Connection *connection, int status, cons
 {
     struct MHD_Response *response =
         MHD_create_response_from_buffer(strlen(page->body), page->body, MHD_RESPMEM_MUST_FREE);
-    if (response == NULL) {
+    if (response == nullptr) {
         free(page->body);
         return MHD_NO;
     }
@@ -82,7 +82,7 @@ static enum MHD_Result reply(struct MHD_Connection *connection, int status, cons
 static enum MHD_Result reply_text(struct MHD_Connection *connection, int status, const char *text)
 {
     struct web_page page = {"text/plain; charset=utf-8", strdup(text)};
-    return page.body != NULL ? reply(connection, status, &page) : MHD_NO;
+    return page.body != nullptr ? reply(connection, status, &page) : MHD_NO;
 }
 
 static enum MHD_Result handle(void *context, struct MHD_Connection *connection, const char *url, const char *method,
@@ -97,7 +97,7 @@ static enum MHD_Result handle(void *context, struct MHD_Connection *connection, 
     }
     /* The first call has only the headers. If the response were queued now, libmicrohttpd would close the connection
      * after it. */
-    if (*seen == NULL) {
+    if (*seen == nullptr) {
         *seen = web;
         return MHD_YES;
     }
@@ -116,20 +116,20 @@ static enum MHD_Result handle(void *context, struct MHD_Connection *connection, 
 struct web *web_open(const struct web_address *address, web_answer *answer, void *context)
 {
     struct web *opened = malloc(sizeof *opened);
-    int fd = opened != NULL ? socket_open(address) : -1;
+    int fd = opened != nullptr ? socket_open(address) : -1;
     if (fd < 0) {
         free(opened);
-        return NULL;
+        return nullptr;
     }
     *opened = (struct web){.answer = answer, .context = context};
-    opened->daemon = MHD_start_daemon(MHD_USE_EPOLL, 0, NULL, NULL, handle, opened, MHD_OPTION_LISTEN_SOCKET, fd,
+    opened->daemon = MHD_start_daemon(MHD_USE_EPOLL, 0, nullptr, nullptr, handle, opened, MHD_OPTION_LISTEN_SOCKET, fd,
                                       MHD_OPTION_CONNECTION_LIMIT, (unsigned)CONNECTIONS, MHD_OPTION_CONNECTION_TIMEOUT,
                                       (unsigned)IDLE_S, MHD_OPTION_END);
-    if (opened->daemon == NULL) {
+    if (opened->daemon == nullptr) {
         (void)close(fd);
         free(opened);
         errno = ENOMEM;
-        return NULL;
+        return nullptr;
     }
     opened->fd = MHD_get_daemon_info(opened->daemon, MHD_DAEMON_INFO_EPOLL_FD)->epoll_fd;
     return opened;
@@ -137,7 +137,7 @@ struct web *web_open(const struct web_address *address, web_answer *answer, void
 
 void web_close(struct web *web)
 {
-    if (web != NULL) {
+    if (web != nullptr) {
         MHD_stop_daemon(web->daemon);
         free(web);
     }

@@ -45,7 +45,7 @@ static struct place place_of(const struct reader *reader, const struct crontab_i
 
 static bool check_text(struct loader *loader, struct place place, const char *text)
 {
-    for (size_t len; text != NULL && *text != 0; text += len) {
+    for (size_t len; text != nullptr && *text != 0; text += len) {
         int32_t character = text_decode(text, &len);
         if (character < 0) {
             return loader_fail(loader, place, "this line is not UTF-8: save the file as UTF-8");
@@ -62,11 +62,11 @@ static bool check_text(struct loader *loader, struct place place, const char *te
 static bool check_characters(struct loader *loader, const struct value *parent)
 {
     const struct value *entry = parent->first;
-    while (entry != NULL && check_text(loader, entry->place, entry->key) &&
+    while (entry != nullptr && check_text(loader, entry->place, entry->key) &&
            check_text(loader, entry->place, entry->text) && check_characters(loader, entry)) {
         entry = entry->next;
     }
-    return entry == NULL;
+    return entry == nullptr;
 }
 
 /* ---- settings for the whole file ---- */
@@ -105,17 +105,17 @@ static bool read_file_settings(struct reader *reader, const struct crontab *cron
     /* Crontabs are read twice (see crontabs.c), and the agent's keys from --set are added only in the second pass. In
      * the first, they would be collected as if this file had set them, and would hide the value from a later file. */
     if (!settings_add_options(loader, &reader->defaults, SCOPE_DEFAULTS) ||
-        (loader->settings == NULL && !settings_add_options(loader, &agent, SCOPE_AGENT))) {
+        (loader->settings == nullptr && !settings_add_options(loader, &agent, SCOPE_AGENT))) {
         return false;
     }
-    if (value_get(&reader->defaults, "timezone") == NULL) {
+    if (value_get(&reader->defaults, "timezone") == nullptr) {
         char zone[ZONE_NAME_BYTES] = "UTC";
         char why[256];
         if (!loader->options->is_portable && !zone_host_name(true, zone, why, sizeof why)) {
             return loader_fail(loader, loader->file, "%s: name it, as in # baton defaults: timezone=Europe/Berlin",
                                why);
         }
-        if (value_add(loader, &reader->defaults, "timezone", zone, 0) == NULL) {
+        if (value_add(loader, &reader->defaults, "timezone", zone, 0) == nullptr) {
             return false;
         }
     }
@@ -145,11 +145,11 @@ static bool read_identity(struct loader *loader, const struct crontab *crontab, 
 static bool add_system_variables(struct reader *reader, const char *path)
 {
     FILE *file = fopen(path, "re");
-    if (file == NULL) {
+    if (file == nullptr) {
         return true;
     }
     bool is_added = true;
-    char *line = NULL;
+    char *line = nullptr;
     for (size_t size = 0; is_added && getline(&line, &size, file) > 0;) {
         const char *name;
         const char *value;
@@ -167,15 +167,15 @@ static bool add_system_variables(struct reader *reader, const char *path)
 static void set_mailer(struct reader *reader, const struct crontab_item *item)
 {
     struct loader *loader = reader->loader;
-    reader->mailer = NULL;
-    if (item->value[0] == '-' || strchr(item->value, '|') != NULL) {
+    reader->mailer = nullptr;
+    if (item->value[0] == '-' || strchr(item->value, '|') != nullptr) {
         loader_warn(loader, place_of(reader, item), "MAILTO sends no mail: write addresses with commas between them");
     } else if (item->value[0] != 0 && !loader->options->is_portable &&
-               (reader->mailer = program_find_mailer(&loader->config->arena)) == NULL &&
+               (reader->mailer = program_find_mailer(&loader->config->arena)) == nullptr &&
                !loader->has_warned_of_mailer) {
         loader->has_warned_of_mailer = true;
         loader_warn(loader, place_of(reader, item), "MAILTO sends no mail: install sendmail, then reload the agent");
-    } else if (reader->mailer != NULL && !loader->has_warned_of_mailer && unit_blocks_setuid(loader->config)) {
+    } else if (reader->mailer != nullptr && !loader->has_warned_of_mailer && unit_blocks_setuid(loader->config)) {
         loader->has_warned_of_mailer = true;
         loader_warn(loader, place_of(reader, item), "MAILTO may send no mail, because %s", sandbox_advice());
     }
@@ -186,7 +186,7 @@ static void set_mailer(struct reader *reader, const struct crontab_item *item)
 static bool inherit_variables(struct reader *reader)
 {
     struct loader *loader = reader->loader;
-    reader->inherits = loader->options->inherits && loader->source->owner == NULL;
+    reader->inherits = loader->options->inherits && loader->source->owner == nullptr;
     if (loader->options->inherits && !reader->inherits) {
         loader_warn(
             loader, loader->file,
@@ -194,10 +194,10 @@ static bool inherit_variables(struct reader *reader)
             "as that user",
             loader->source->owner);
     }
-    for (char **at = environ; reader->inherits && *at != NULL; at++) {
+    for (char **at = environ; reader->inherits && *at != nullptr; at++) {
         char *value = client_arena_copy(&loader->arena, *at);
         const char *name = strsep(&value, "=");
-        if (value == NULL || strncmp(name, "BATON_", strlen("BATON_")) == 0 || strcmp(name, "SHELL") == 0 ||
+        if (value == nullptr || strncmp(name, "BATON_", strlen("BATON_")) == 0 || strcmp(name, "SHELL") == 0 ||
             strcmp(name, "CREDENTIALS_DIRECTORY") == 0) {
             continue;
         }
@@ -219,7 +219,7 @@ static bool add_variable(struct reader *reader, const struct crontab_item *item)
         return false;
     }
     if (strcmp(item->name, "CRON_TZ") == 0) {
-        reader->zone = item->value[0] != 0 ? item : NULL;
+        reader->zone = item->value[0] != 0 ? item : nullptr;
     } else if (strcmp(item->name, "HOME") == 0) {
         reader->home = reader->variables->value;
     } else if (strcmp(item->name, "MAILTO") == 0) {
@@ -240,14 +240,14 @@ static bool add_variable(struct reader *reader, const struct crontab_item *item)
 /* Sets `key` for the next job, unless a `# baton:` comment has already set it. */
 static bool add_unless_set(struct reader *reader, const char *key, const char *text, int line)
 {
-    return value_get(&reader->settings, key) != NULL ||
-           value_add(reader->loader, &reader->settings, key, text, line) != NULL;
+    return value_get(&reader->settings, key) != nullptr ||
+           value_add(reader->loader, &reader->settings, key, text, line) != nullptr;
 }
 
 /* The line's time fields become the job's `cron`, from which job_read parses the timetable. */
 static bool add_timetable(struct reader *reader, const struct crontab_item *item)
 {
-    return value_get(&reader->settings, "every") != NULL || add_unless_set(reader, "cron", item->timetable, item->line);
+    return value_get(&reader->settings, "every") != nullptr || add_unless_set(reader, "cron", item->timetable, item->line);
 }
 
 /* Whether the line must not run while its user's account is expired. This imitates the host's cron, which learns of
@@ -260,8 +260,8 @@ static bool checks_expiry(const struct loader *loader, const struct crontab_item
 {
     static const char adopted_from_user[] = "/etc/baton/adopted/user-";
     bool is_system_line =
-        item->user != NULL && strncmp(loader->source->absolute, adopted_from_user, strlen(adopted_from_user)) != 0;
-    return !is_system_line || user == NULL || user->uid != 0 ||
+        item->user != nullptr && strncmp(loader->source->absolute, adopted_from_user, strlen(adopted_from_user)) != 0;
+    return !is_system_line || user == nullptr || user->uid != 0 ||
            (access("/usr/sbin/cron", F_OK) == 0 && access("/etc/pam.d/cron", F_OK) == 0);
 }
 
@@ -272,24 +272,24 @@ static bool set_account(struct reader *reader, const struct crontab_item *item, 
 {
     struct loader *loader = reader->loader;
     const struct value *user_name = value_or_default(&reader->settings, &reader->defaults, "user");
-    const struct user *user = user_name != NULL ? accounts_get(loader, user_name) : NULL;
-    const char *name = user != NULL ? user->name : reader->own_name;
-    const char *home = user != NULL ? user->home : name != NULL ? reader->own_home : "/";
-    const char *inherited = reader->inherits && (user == NULL || user->is_caller) ? getenv("HOME") : NULL;
-    home = inherited != NULL ? inherited : home;
-    if (reader->home == NULL && !variables_add(loader, &job->environment, "HOME", home)) {
+    const struct user *user = user_name != nullptr ? accounts_get(loader, user_name) : nullptr;
+    const char *name = user != nullptr ? user->name : reader->own_name;
+    const char *home = user != nullptr ? user->home : name != nullptr ? reader->own_home : "/";
+    const char *inherited = reader->inherits && (user == nullptr || user->is_caller) ? getenv("HOME") : nullptr;
+    home = inherited != nullptr ? inherited : home;
+    if (reader->home == nullptr && !variables_add(loader, &job->environment, "HOME", home)) {
         return false;
     }
-    home = reader->home != NULL ? reader->home : job->environment->value;
+    home = reader->home != nullptr ? reader->home : job->environment->value;
     job->checks_expiry = checks_expiry(loader, item, user);
-    if (job->spec.directory == NULL && !reader->inherits) {
+    if (job->spec.directory == nullptr && !reader->inherits) {
         job->spec.directory = home[0] == '/' ? home : "/";
         job->is_directory_optional = true;
     }
-    if (reader->inherits && user != NULL && !variables_add(loader, &job->environment, "USER", name)) {
+    if (reader->inherits && user != nullptr && !variables_add(loader, &job->environment, "USER", name)) {
         return false;
     }
-    return name == NULL || variables_add(loader, &job->environment, "LOGNAME", name);
+    return name == nullptr || variables_add(loader, &job->environment, "LOGNAME", name);
 }
 
 /* Warns if the command begins with a user's name, which suggests a user column and a missing --system. This is no
@@ -300,7 +300,7 @@ static void warn_of_user_column(struct reader *reader, const struct crontab_item
     char word[33] = "";
     char program[64];
     size_t len = strcspn(item->command, " \t/");
-    if (item->user != NULL || len >= sizeof word || item->command[len] == 0 || item->command[len] == '/') {
+    if (item->user != nullptr || len >= sizeof word || item->command[len] == 0 || item->command[len] == '/') {
         return;
     }
     memcpy(word, item->command, len);
@@ -308,7 +308,7 @@ static void warn_of_user_column(struct reader *reader, const struct crontab_item
     if (reader->user_misses == USER_MISSES_MAX || access(program, X_OK) == 0) {
         return;
     }
-    if (getpwnam(word) == NULL) {
+    if (getpwnam(word) == nullptr) {
         reader->user_misses++;
     } else {
         loader_warn(reader->loader, place_of(reader, item),
@@ -320,13 +320,13 @@ static const char *find_host_local(const struct reader *reader, const char *comm
 {
     const char *what = host_local_program(command);
     char name[HOST_LOCAL_NAME_BYTES];
-    while (what == NULL && host_local_next_variable(&command, name)) {
+    while (what == nullptr && host_local_next_variable(&command, name)) {
         size_t len = strlen(name);
         const struct config_variable *variable = reader->variables;
-        while (variable != NULL && (strncmp(variable->text, name, len) != 0 || variable->text[len] != '=')) {
+        while (variable != nullptr && (strncmp(variable->text, name, len) != 0 || variable->text[len] != '=')) {
             variable = variable->previous;
         }
-        what = variable != NULL && variable->is_from_file ? host_local_program(variable->value) : NULL;
+        what = variable != nullptr && variable->is_from_file ? host_local_program(variable->value) : nullptr;
     }
     return what;
 }
@@ -336,7 +336,7 @@ static const char *find_host_local(const struct reader *reader, const char *comm
 static void warn_of_host_local(struct reader *reader, const struct crontab_item *item)
 {
     const char *what = reader->is_packaged ? "a package's line" : find_host_local(reader, item->command);
-    if (what != NULL && value_or_default(&reader->settings, &reader->defaults, "hosts") == NULL) {
+    if (what != nullptr && value_or_default(&reader->settings, &reader->defaults, "hosts") == nullptr) {
         loader_warn(
             reader->loader, place_of(reader, item),
             "%s looks host-local, but runs on only one host: leave it with cron, or add "
@@ -359,26 +359,26 @@ static bool is_id_taken(const struct loader *loader, const struct crontab_item *
 static void derive_id(const struct loader *loader, const struct crontab_item *item, char id[CRONTAB_ID_BYTES])
 {
     const struct config_file *file = loader->source;
-    const char *const scopes[] = {NULL, basename(file->path), file->absolute};
-    bool is_scoped = file->is_in_directory || (file->owner != NULL && loader->options->paths[1] != NULL);
+    const char *const scopes[] = {nullptr, basename(file->path), file->absolute};
+    bool is_scoped = file->is_in_directory || (file->owner != nullptr && loader->options->paths[1] != nullptr);
     size_t level = is_scoped ? 1 : 0;
     do {
         char user[CONFIG_WHY_BYTES];
         struct crontab_item scoped = *item;
         if (level > 0) {
-            const char *name = item->user != NULL ? item->user : file->owner;
-            (void)snprintf(user, sizeof user, "%s %s", name != NULL ? name : "", scopes[level]);
+            const char *name = item->user != nullptr ? item->user : file->owner;
+            (void)snprintf(user, sizeof user, "%s %s", name != nullptr ? name : "", scopes[level]);
             scoped.user = user;
         }
         crontab_schedule_id(&scoped, id);
-    } while (loader->options->paths[1] != NULL && is_id_taken(loader, item, id) &&
-             ++level < sizeof scopes / sizeof scopes[0]);
+    } while (loader->options->paths[1] != nullptr && is_id_taken(loader, item, id) &&
+             ++level < _Countof(scopes));
 }
 
 static struct value *id_of_next_job(const struct reader *reader)
 {
     struct value *id = value_get(&reader->settings, "schedule");
-    return id != NULL ? id : value_get(&reader->settings, "job");
+    return id != nullptr ? id : value_get(&reader->settings, "job");
 }
 
 /* If releases up to 0.5.0 derive a different id for the next job, stores that legacy id in *legacy_id. If
@@ -398,10 +398,10 @@ static bool choose_id(struct reader *reader, const struct crontab_item *item, co
         return true;
     }
     char whole[BATON_NAME_MAX + CRONTAB_ID_BYTES];
-    const char *prefix = loader->config->prefix != NULL ? loader->config->prefix : "";
+    const char *prefix = loader->config->prefix != nullptr ? loader->config->prefix : "";
     (void)snprintf(whole, sizeof whole, "%s%s", prefix, legacy);
     char *copy = client_arena_copy(&loader->config->arena, whole);
-    if (copy != NULL && json_object_get(loader->options->legacy_ids, whole) != NULL) {
+    if (copy != nullptr && json_object_get(loader->options->legacy_ids, whole) != nullptr) {
         id->text = copy + strlen(prefix);
         loader_warn(
             loader, place_of(reader, item),
@@ -411,18 +411,18 @@ static bool choose_id(struct reader *reader, const struct crontab_item *item, co
             whole);
     }
     *legacy_id = copy;
-    return copy != NULL;
+    return copy != nullptr;
 }
 
 static bool add_owner(struct reader *reader, const struct crontab_item *item)
 {
     const char *owner = reader->loader->source->owner;
-    if (owner != NULL && item->user != NULL && strcmp(owner, item->user) != 0) {
+    if (owner != nullptr && item->user != nullptr && strcmp(owner, item->user) != 0) {
         return loader_fail(reader->loader, place_of(reader, item),
                            "user: the file's owner \"%s\" cannot run jobs as another user: give the file to root",
                            owner);
     }
-    return owner == NULL || add_unless_set(reader, "user", owner, item->line);
+    return owner == nullptr || add_unless_set(reader, "user", owner, item->line);
 }
 
 /* Handles a failure of job_read. If the cause is an unknown user, or an error that has set loader->line_error, a load
@@ -432,19 +432,19 @@ static bool add_owner(struct reader *reader, const struct crontab_item *item)
 static bool skip_line(struct reader *reader, const struct crontab_item *item, const struct account *accounts)
 {
     struct loader *loader = reader->loader;
-    const char *user = loader->accounts != accounts && loader->accounts->user == NULL ? loader->accounts->name : NULL;
-    const char *summary = user != NULL ? "its user is unknown or not available to the agent" : loader->line_error;
-    bool is_tolerated = loader->options->is_tolerant && summary != NULL;
-    loader->is_tolerable = summary != NULL && !is_tolerated;
-    struct config_error *error = is_tolerated ? loader_add_error(loader, item->line, summary, loader->why) : NULL;
-    if (error == NULL) {
+    const char *user = loader->accounts != accounts && loader->accounts->user == nullptr ? loader->accounts->name : nullptr;
+    const char *summary = user != nullptr ? "its user is unknown or not available to the agent" : loader->line_error;
+    bool is_tolerated = loader->options->is_tolerant && summary != nullptr;
+    loader->is_tolerable = summary != nullptr && !is_tolerated;
+    struct config_error *error = is_tolerated ? loader_add_error(loader, item->line, summary, loader->why) : nullptr;
+    if (error == nullptr) {
         return false;
     }
     char id[2 * BATON_NAME_MAX + 1];
-    (void)snprintf(id, sizeof id, "%s%s", error->prefix != NULL ? error->prefix : "", id_of_next_job(reader)->text);
+    (void)snprintf(id, sizeof id, "%s%s", error->prefix != nullptr ? error->prefix : "", id_of_next_job(reader)->text);
     error->job = client_arena_copy(&loader->config->arena, id);
     error->awaited_user = user;
-    loader->line_error = NULL;
+    loader->line_error = nullptr;
     reader->settings = (struct value){0};
     return true;
 }
@@ -455,7 +455,7 @@ static char *split_command(const struct loader *loader, const char *command, cha
 {
     if (loader->options->has_seconds) {
         memcpy(line, command, strlen(command) + 1);
-        return NULL;
+        return nullptr;
     }
     return crontab_split_command(command, line);
 }
@@ -468,16 +468,16 @@ static bool add_job(struct reader *reader, const struct crontab_item *item)
         return loader_fail(loader, place, "the file has more than %d jobs: split it", CONFIG_JOBS_MAX);
     }
     char id[CRONTAB_ID_BYTES];
-    const char *legacy_id = NULL;
+    const char *legacy_id = nullptr;
     derive_id(loader, item, id);
     if (!add_owner(reader, item)) {
         return false;
     }
     char *line = client_arena_alloc(&loader->config->arena, strlen(item->command) + CRONTAB_SPLIT_EXTRA_BYTES);
-    bool is_named = value_get(&reader->settings, "schedule") != NULL;
-    if (line == NULL || (!is_named && !add_unless_set(reader, "job", id, item->line)) || !add_timetable(reader, item) ||
-        (reader->zone != NULL && !add_unless_set(reader, "timezone", reader->zone->value, reader->zone->line)) ||
-        (item->user != NULL && !add_unless_set(reader, "user", item->user, item->line)) ||
+    bool is_named = value_get(&reader->settings, "schedule") != nullptr;
+    if (line == nullptr || (!is_named && !add_unless_set(reader, "job", id, item->line)) || !add_timetable(reader, item) ||
+        (reader->zone != nullptr && !add_unless_set(reader, "timezone", reader->zone->value, reader->zone->line)) ||
+        (item->user != nullptr && !add_unless_set(reader, "user", item->user, item->line)) ||
         !check_characters(loader, &reader->settings) || !choose_id(reader, item, &legacy_id)) {
         return false;
     }
@@ -485,7 +485,7 @@ static bool add_job(struct reader *reader, const struct crontab_item *item)
     char *input = split_command(loader, item->command + (blanks > 0 ? 2 + blanks : 0), line);
     const struct account *accounts = loader->accounts;
     struct config_job *job = job_read(loader, &reader->settings, &reader->defaults, reader->variables, line);
-    if (job == NULL) {
+    if (job == nullptr) {
         return skip_line(reader, item, accounts);
     }
     bool is_portable = loader->options->is_portable;
@@ -510,7 +510,7 @@ static bool add_job(struct reader *reader, const struct crontab_item *item)
 
 static void drop_settings(struct reader *reader)
 {
-    if (reader->settings.first != NULL) {
+    if (reader->settings.first != nullptr) {
         loader_warn(reader->loader, reader->settings.first->place,
                     "these settings are ignored: the next job doesn't run");
     }
@@ -524,7 +524,7 @@ static bool read_item(struct reader *reader, const struct crontab_item *item)
     }
     if (item->kind == CRONTAB_SETTING || item->kind == CRONTAB_DEFAULT) {
         return item->kind == CRONTAB_DEFAULT || key_is_in_scope(item->name, SCOPE_AGENT) ||
-               value_add(reader->loader, &reader->settings, item->name, item->value, item->line) != NULL;
+               value_add(reader->loader, &reader->settings, item->name, item->value, item->line) != nullptr;
     }
     if (item->kind == CRONTAB_MISTYPED) {
         loader_warn(reader->loader, place_of(reader, item),
@@ -550,8 +550,8 @@ bool crontab_file_read(struct loader *loader, char *text)
     struct reader reader = {.loader = loader,
                             .is_packaged = !loader->options->is_portable && host_local_is_packaged(loader->file.file)};
     const struct passwd *own = getpwuid(geteuid());
-    if (own != NULL && ((reader.own_name = client_arena_copy(&loader->arena, own->pw_name)) == NULL ||
-                        (reader.own_home = client_arena_copy(&loader->arena, own->pw_dir)) == NULL)) {
+    if (own != nullptr && ((reader.own_name = client_arena_copy(&loader->arena, own->pw_name)) == nullptr ||
+                        (reader.own_home = client_arena_copy(&loader->arena, own->pw_dir)) == nullptr)) {
         return false;
     }
     struct crontab crontab = {0};
@@ -566,7 +566,7 @@ bool crontab_file_read(struct loader *loader, char *text)
         (void)rejection_explain(loader, "the line is no valid job, variable or setting");
     }
     is_valid = is_valid && read_file_settings(&reader, &crontab);
-    if (loader->settings != NULL) {
+    if (loader->settings != nullptr) {
         free(crontab.items);
         return is_valid;
     }
@@ -578,7 +578,7 @@ bool crontab_file_read(struct loader *loader, char *text)
         crontab.items[i].is_verbatim = loader->options->has_seconds;
         is_valid = read_item(&reader, &crontab.items[i]);
     }
-    if (is_valid && reader.settings.first != NULL) {
+    if (is_valid && reader.settings.first != nullptr) {
         static const char cause[] = "no job follows these settings: put them above the job's line, or delete them";
         const struct place place = reader.settings.first->place;
         is_valid = mistyped_find_suspect(&crontab, place.line) == place.line

@@ -10,13 +10,13 @@ bool crontabs_report_dropped(struct loader *loader, struct place place, const ch
 {
     (void)loader_fail(loader, place, "%s%s", cause, detail);
     loader->is_tolerable = !loader->options->is_tolerant;
-    return loader->options->is_tolerant && loader_add_error(loader, place.line, cause, loader->why) != NULL;
+    return loader->options->is_tolerant && loader_add_error(loader, place.line, cause, loader->why) != nullptr;
 }
 
 bool crontabs_check_rights(struct loader *loader, int line, const char *key)
 {
     const char *owner = loader->source->owner;
-    return owner == NULL || (strcmp(key, "user") != 0 && !key_is_in_scope(key, SCOPE_AGENT)) ||
+    return owner == nullptr || (strcmp(key, "user") != 0 && !key_is_in_scope(key, SCOPE_AGENT)) ||
            loader_fail(loader, (struct place){loader->file.file, line},
                        "%s: it is refused in the crontab of user \"%s\": remove it, or move the job to a file of root",
                        key, owner);
@@ -24,7 +24,7 @@ bool crontabs_check_rights(struct loader *loader, int line, const char *key)
 
 static const char *first_text(const struct value *value)
 {
-    return value->first != NULL ? value->first->text : value->text;
+    return value->first != nullptr ? value->first->text : value->text;
 }
 
 /* Moves the entries of `own`, one crontab's agent keys, into `all`. If a key is already set, the earlier value wins,
@@ -33,12 +33,12 @@ static const char *first_text(const struct value *value)
 static bool merge(struct loader *loader, struct value *all, const struct value *own)
 {
     bool is_valid = true;
-    for (struct value *value = own->first, *next; is_valid && value != NULL; value = next) {
+    for (struct value *value = own->first, *next; is_valid && value != nullptr; value = next) {
         struct value *first = value_get(all, value->key);
         next = value->next;
-        if (first == NULL) {
-            value->next = NULL;
-            *(all->last != NULL ? &all->last->next : &all->first) = value;
+        if (first == nullptr) {
+            value->next = nullptr;
+            *(all->last != nullptr ? &all->last->next : &all->first) = value;
             all->last = value;
             all->count++;
         } else if (value->kind == VALUE_MAPPING) {
@@ -55,7 +55,7 @@ static bool merge(struct loader *loader, struct value *all, const struct value *
 
 bool crontabs_add_settings(struct loader *loader, const struct value *agent)
 {
-    if (loader->settings != NULL) {
+    if (loader->settings != nullptr) {
         return merge(loader, loader->settings, agent);
     }
     return identity_read_prefix(loader, value_get(agent, "prefix"));

@@ -13,13 +13,13 @@ static struct config_file *file_at_fault(const struct loader *loader, const stru
     for (int i = 0; i < files->count; i++) {
         struct config_file *file = &files->list[i];
         if (file->path == loader->failed.file) {
-            bool is_conflict = loader->has_include && loader->involved != NULL;
+            bool is_conflict = loader->has_include && loader->involved != nullptr;
             return is_conflict
                        ? &files->list[files_blame(loader->options->previous, file, loader->involved) - files->list]
                        : file;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool record_error(const struct loader *loader, struct config_files *files, struct config_file *file)
@@ -36,30 +36,30 @@ static bool record_error(const struct loader *loader, struct config_files *files
                        loader->failed.line, loader->cause);
     }
     file->error = client_arena_copy(&files->arena, error);
-    file->summary = file->refusal != NULL ? file->refusal : client_arena_copy(&files->arena, summary);
-    file->refusal = NULL;
-    return file->error != NULL && file->summary != NULL;
+    file->summary = file->refusal != nullptr ? file->refusal : client_arena_copy(&files->arena, summary);
+    file->refusal = nullptr;
+    return file->error != nullptr && file->summary != nullptr;
 }
 
 bool fallback_prepare(const struct loader *loader, struct config_files *files)
 {
     const struct config *previous = loader->options->previous;
     struct config_file *file = file_at_fault(loader, files);
-    if (file != NULL && !loader->is_tolerable && mistyped_ignore_suspect(loader, files, file)) {
+    if (file != nullptr && !loader->is_tolerable && mistyped_ignore_suspect(loader, files, file)) {
         return true;
     }
-    bool is_essential = files->format == CONFIG_YAML ? file == files->list : files->is_single && previous == NULL;
-    if (!loader->options->is_tolerant || file == NULL || is_essential || (file->error != NULL && file->text == NULL)) {
+    bool is_essential = files->format == CONFIG_YAML ? file == files->list : files->is_single && previous == nullptr;
+    if (!loader->options->is_tolerant || file == nullptr || is_essential || (file->error != nullptr && file->text == nullptr)) {
         return false;
     }
     free(file->text);
-    file->text = NULL;
-    file->ignored_comments = NULL;
-    if (file->error != NULL) {
+    file->text = nullptr;
+    file->ignored_comments = nullptr;
+    if (file->error != nullptr) {
         return true;
     }
-    const struct config_file *old = previous != NULL ? files_find(&previous->files, file->absolute) : NULL;
-    bool keeps_jobs = old != NULL && old->text != NULL && (!file->is_absent || previous->files.is_single);
+    const struct config_file *old = previous != nullptr ? files_find(&previous->files, file->absolute) : nullptr;
+    bool keeps_jobs = old != nullptr && old->text != nullptr && (!file->is_absent || previous->files.is_single);
     return record_error(loader, files, file) && (!keeps_jobs || files_copy_text(files, file, old));
 }
 

@@ -14,10 +14,10 @@ struct ignored_comment {
 static bool is_ignored(const struct config_file *file, int line)
 {
     const struct ignored_comment *comment = file->ignored_comments;
-    while (comment != NULL && comment->line != line) {
+    while (comment != nullptr && comment->line != line) {
         comment = comment->next;
     }
-    return comment != NULL;
+    return comment != nullptr;
 }
 
 bool mistyped_parse(const struct loader *loader, const struct config_file *file, char *text, struct crontab *crontab)
@@ -27,7 +27,7 @@ bool mistyped_parse(const struct loader *loader, const struct config_file *file,
     size_t kept = 0;
     for (size_t i = 0; i < crontab->count; i++) {
         struct crontab_item item = crontab->items[i];
-        if (item.intended != NULL && is_ignored(file, item.line)) {
+        if (item.intended != nullptr && is_ignored(file, item.line)) {
             item.kind = CRONTAB_MISTYPED;
         }
         if (item.kind != CRONTAB_MISTYPED || kept == 0 || crontab->items[kept - 1].line != item.line) {
@@ -44,7 +44,7 @@ int mistyped_find_suspect(const struct crontab *crontab, int line)
     int in_defaults = 0;
     for (size_t i = 0; i < crontab->count; i++) {
         const struct crontab_item *item = &crontab->items[i];
-        bool is_obeyed = item->intended != NULL && item->kind != CRONTAB_MISTYPED;
+        bool is_obeyed = item->intended != nullptr && item->kind != CRONTAB_MISTYPED;
         if (is_obeyed && item->line == line) {
             return line;
         }
@@ -59,8 +59,8 @@ int mistyped_find_suspect(const struct crontab *crontab, int line)
 
 bool mistyped_ignore_suspect(const struct loader *loader, struct config_files *files, struct config_file *file)
 {
-    char *text = files->format != CONFIG_YAML && file->text != NULL ? malloc(file->len + 1) : NULL;
-    if (text == NULL) {
+    char *text = files->format != CONFIG_YAML && file->text != nullptr ? malloc(file->len + 1) : nullptr;
+    if (text == nullptr) {
         return false;
     }
     memcpy(text, file->text, file->len);
@@ -69,10 +69,10 @@ bool mistyped_ignore_suspect(const struct loader *loader, struct config_files *f
     int line = mistyped_parse(loader, file, text, &crontab) ? mistyped_find_suspect(&crontab, loader->failed.line) : 0;
     free(crontab.items);
     free(text);
-    struct ignored_comment *comment = line != 0 ? client_arena_alloc(&files->arena, sizeof *comment) : NULL;
-    if (comment != NULL) {
+    struct ignored_comment *comment = line != 0 ? client_arena_alloc(&files->arena, sizeof *comment) : nullptr;
+    if (comment != nullptr) {
         *comment = (struct ignored_comment){file->ignored_comments, line};
         file->ignored_comments = comment;
     }
-    return comment != NULL;
+    return comment != nullptr;
 }

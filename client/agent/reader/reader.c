@@ -28,17 +28,17 @@ static void load_once(struct loader *loader, struct config_files *files, bool *l
 {
     loader->config = calloc(1, sizeof(struct config));
     (void)loader_fail(loader, loader->file, "out of memory"); /* any other error overwrites this message */
-    bool is_valid = loader->config != NULL && settings_check_options(loader) &&
+    bool is_valid = loader->config != nullptr && settings_check_options(loader) &&
                     (files->format == CONFIG_YAML ? yaml_config_read(loader, files) : crontabs_read(loader, files));
-    for (struct account *account = loader->accounts; account != NULL; account = account->next) {
+    for (struct account *account = loader->accounts; account != nullptr; account = account->next) {
         user_close(account->user);
     }
     tdestroy(loader->schedules, keep_value);
     client_arena_close(loader->arena);
-    *logs_json = loader->config != NULL && loader->config->logs_json;
+    *logs_json = loader->config != nullptr && loader->config->logs_json;
     if (!is_valid) {
         config_close(loader->config);
-        loader->config = NULL;
+        loader->config = nullptr;
     }
 }
 
@@ -62,7 +62,7 @@ struct config *config_load_first(const struct config_options *options, int64_t n
     for (bool goes_on = files_read(options, &files); goes_on;) {
         struct loader loader = {.options = options, .file = {options->paths[0], 0}, .now_s = now_s, .why = why};
         load_once(&loader, &files, &verdict->logs_json);
-        if (loader.config != NULL) {
+        if (loader.config != nullptr) {
             loader.config->files = files;
             return loader.config;
         }
@@ -70,5 +70,5 @@ struct config *config_load_first(const struct config_options *options, int64_t n
         goes_on = loader.must_repeat || fallback_prepare(&loader, &files);
     }
     files_close(&files);
-    return NULL;
+    return nullptr;
 }

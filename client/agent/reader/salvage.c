@@ -5,15 +5,15 @@
 
 #include "agent/reader/formats.h"
 
-static const char *const identity_keys[] = {"holder", "name", "prefix", "endpoints", "token_file", "ca_file", NULL};
+static const char *const identity_keys[] = {"holder", "name", "prefix", "endpoints", "token_file", "ca_file", nullptr};
 
 static bool is_identity_key(const char *name)
 {
     const char *const *key = identity_keys;
-    while (*key != NULL && strcmp(*key, name) != 0) {
+    while (*key != nullptr && strcmp(*key, name) != 0) {
         key++;
     }
-    return *key != NULL;
+    return *key != nullptr;
 }
 
 /* Whether `text` seems to set one of `identity_keys`: as KEY: at the start of a YAML line, as "KEY": in JSON, or as
@@ -21,12 +21,12 @@ static bool is_identity_key(const char *name)
 static bool may_set_identity(const char *text)
 {
     static const char *const forms[][2] = {{"\n", ":"}, {"\"", "\":"}, {" ", "="}};
-    for (const char *const *key = identity_keys; *key != NULL; key++) {
-        for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+    for (const char *const *key = identity_keys; *key != nullptr; key++) {
+        for (size_t i = 0; i < _Countof(forms); i++) {
             char pattern[32];
             (void)snprintf(pattern, sizeof pattern, "%s%s%s", forms[i][0], *key, forms[i][1]);
             bool begins_text = pattern[0] == '\n' && strncmp(text, pattern + 1, strlen(pattern + 1)) == 0;
-            if (begins_text || strstr(text, pattern) != NULL) {
+            if (begins_text || strstr(text, pattern) != nullptr) {
                 return true;
             }
         }
@@ -42,8 +42,8 @@ bool salvage_identity(struct loader *loader, struct value *mapping, int lost_lin
     for (int line = 1; line < lost_line && *lost != 0; line++) {
         lost = strchrnul(lost + (line > 1), '\n');
     }
-    mapping->last = NULL;
-    for (struct value **link = &mapping->first; *link != NULL;) {
+    mapping->last = nullptr;
+    for (struct value **link = &mapping->first; *link != nullptr;) {
         if (is_identity_key((*link)->key)) {
             mapping->last = *link;
             link = &(*link)->next;

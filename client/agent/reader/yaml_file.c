@@ -26,7 +26,7 @@ static int event_line(const struct reader *reader)
 
 static const char *event_text(const struct reader *reader)
 {
-    return reader->event.type == YAML_SCALAR_EVENT ? (const char *)reader->event.data.scalar.value : NULL;
+    return reader->event.type == YAML_SCALAR_EVENT ? (const char *)reader->event.data.scalar.value : nullptr;
 }
 
 /* Whether the event has a tag. Standard tags that only name a type, such as !!str, are harmless and don't count. */
@@ -37,11 +37,11 @@ static bool event_has_tag(const yaml_event_t *event)
     const yaml_char_t *tag = event->type == YAML_SCALAR_EVENT           ? event->data.scalar.tag
                              : event->type == YAML_SEQUENCE_START_EVENT ? event->data.sequence_start.tag
                              : event->type == YAML_MAPPING_START_EVENT  ? event->data.mapping_start.tag
-                                                                        : NULL;
-    for (size_t i = 0; tag != NULL && i < sizeof types / sizeof types[0]; i++) {
-        tag = strcmp((const char *)tag, types[i]) != 0 ? tag : NULL;
+                                                                        : nullptr;
+    for (size_t i = 0; tag != nullptr && i < _Countof(types); i++) {
+        tag = strcmp((const char *)tag, types[i]) != 0 ? tag : nullptr;
     }
-    return tag != NULL;
+    return tag != nullptr;
 }
 
 /* Returns the first character of what YAML has dropped from `value`, the current event, or 0. An anchor has no use
@@ -51,7 +51,7 @@ static char find_dropped(struct reader *reader, const struct value *parent, cons
     if (event_has_tag(&reader->event)) {
         return '!';
     }
-    if (value->is_plain && reader->event.data.scalar.anchor != NULL) {
+    if (value->is_plain && reader->event.data.scalar.anchor != nullptr) {
         return '&';
     }
     bool is_empty_variable = value->is_plain && value->text[0] == 0 && text_is_same(parent->key, "environment");
@@ -61,7 +61,7 @@ static char find_dropped(struct reader *reader, const struct value *parent, cons
 
 static void reject(struct reader *reader, int line, const char *problem)
 {
-    if (reader->problem == NULL) {
+    if (reader->problem == nullptr) {
         reader->problem = problem;
         reader->problem_line = line;
     }
@@ -75,7 +75,7 @@ static bool next_event(struct reader *reader)
     }
     if (reader->event.type == YAML_ALIAS_EVENT) {
         reject(reader, event_line(reader), "aliases (*name) aren't supported: put shared settings into \"defaults\"");
-    } else if (event_text(reader) != NULL && strlen(event_text(reader)) != reader->event.data.scalar.length) {
+    } else if (event_text(reader) != nullptr && strlen(event_text(reader)) != reader->event.data.scalar.length) {
         reject(reader, event_line(reader), "a string contains a NUL byte");
     }
     return true;
@@ -88,8 +88,8 @@ static bool read_list(struct reader *reader, struct value *list)
     bool has_only_texts = true;
     list->kind = VALUE_LIST;
     while (next_event(reader) && reader->event.type != YAML_SEQUENCE_END_EVENT) {
-        has_only_texts = has_only_texts && event_text(reader) != NULL;
-        if (!read_value(reader, list, NULL, event_line(reader))) {
+        has_only_texts = has_only_texts && event_text(reader) != nullptr;
+        if (!read_value(reader, list, nullptr, event_line(reader))) {
             return false;
         }
         if (list->dropped == 0) {
@@ -99,11 +99,11 @@ static bool read_list(struct reader *reader, struct value *list)
     if (has_only_texts) {
         char **word = client_arena_alloc(&reader->loader->config->arena, ((size_t)list->count + 1) * sizeof *word);
         list->words = word;
-        for (const struct value *entry = list->first; word != NULL && entry != NULL; entry = entry->next) {
+        for (const struct value *entry = list->first; word != nullptr && entry != nullptr; entry = entry->next) {
             *word++ = entry->text;
         }
     }
-    return reader->parser.error == YAML_NO_ERROR && has_only_texts == (list->words != NULL);
+    return reader->parser.error == YAML_NO_ERROR && has_only_texts == (list->words != nullptr);
 }
 
 static bool read_mapping(struct reader *reader, struct value *mapping)
@@ -113,14 +113,14 @@ static bool read_mapping(struct reader *reader, struct value *mapping)
     while (next_event(reader) && reader->event.type != YAML_MAPPING_END_EVENT) {
         int line = event_line(reader);
         const char *key =
-            client_arena_copy(&reader->loader->arena, event_text(reader) != NULL ? event_text(reader) : "");
-        if (event_text(reader) == NULL) {
+            client_arena_copy(&reader->loader->arena, event_text(reader) != nullptr ? event_text(reader) : "");
+        if (event_text(reader) == nullptr) {
             reject(reader, first_line, "a key must be a string");
-            if (!read_value(reader, &(struct value){0}, NULL, line)) {
+            if (!read_value(reader, &(struct value){0}, nullptr, line)) {
                 return false;
             }
         }
-        if (key == NULL || !next_event(reader) || !read_value(reader, mapping, key, line)) {
+        if (key == nullptr || !next_event(reader) || !read_value(reader, mapping, key, line)) {
             return false;
         }
     }
@@ -128,8 +128,8 @@ static bool read_mapping(struct reader *reader, struct value *mapping)
         reject(reader, first_line, "a mapping has more than 1000 keys");
     }
     /* In {cron: 0,30 * * * *}, YAML ends the value at the comma and takes the rest for a key without a value. */
-    const struct value *cron = is_flow ? value_get(mapping, "cron") : NULL;
-    if (cron != NULL && cron->is_plain && cron->next != NULL && cron->next->is_plain && cron->next->text[0] == 0) {
+    const struct value *cron = is_flow ? value_get(mapping, "cron") : nullptr;
+    if (cron != nullptr && cron->is_plain && cron->next != nullptr && cron->next->is_plain && cron->next->text[0] == 0) {
         reject(reader, cron->place.line, SYNTAX_QUOTE_CRON);
     }
     return reader->parser.error == YAML_NO_ERROR;
@@ -140,10 +140,10 @@ static bool read_mapping(struct reader *reader, struct value *mapping)
 static bool read_value(struct reader *reader, struct value *parent, const char *key, int line)
 {
     struct value *value = value_add(reader->loader, parent, key, event_text(reader), line);
-    if (value == NULL) {
+    if (value == nullptr) {
         return false;
     }
-    value->is_plain = value->text != NULL && reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
+    value->is_plain = value->text != nullptr && reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
     value->dropped = find_dropped(reader, parent, value);
     return reader->event.type == YAML_SEQUENCE_START_EVENT  ? read_list(reader, value)
            : reader->event.type == YAML_MAPPING_START_EVENT ? read_mapping(reader, value)
@@ -157,10 +157,10 @@ static bool read_stream(struct reader *reader, struct value *stream)
         if (reader->event.type != YAML_DOCUMENT_START_EVENT) {
             continue;
         }
-        if (stream->first != NULL) {
+        if (stream->first != nullptr) {
             reject(reader, event_line(reader), "something follows the end of the document");
         }
-        if (!next_event(reader) || !read_value(reader, stream, NULL, event_line(reader))) {
+        if (!next_event(reader) || !read_value(reader, stream, nullptr, event_line(reader))) {
             return false;
         }
     }
@@ -192,10 +192,10 @@ bool yaml_file_read(struct loader *loader, const char *text, size_t len, struct 
     yaml_event_delete(&reader.event);
     yaml_parser_delete(&reader.parser);
     if (loader->options->only_identity) {
-        bool has_keys = stream.first != NULL && stream.first->kind == VALUE_MAPPING;
+        bool has_keys = stream.first != nullptr && stream.first->kind == VALUE_MAPPING;
         return salvage_identity(loader, has_keys ? stream.first : &(struct value){0}, place.line);
     }
-    if (reader.problem != NULL && (is_read || reader.problem_line < place.line)) {
+    if (reader.problem != nullptr && (is_read || reader.problem_line < place.line)) {
         (void)loader_fail(loader, (struct place){place.file, reader.problem_line}, "%s", reader.problem);
         return rejection_explain(loader, reader.problem);
     }

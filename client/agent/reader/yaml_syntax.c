@@ -176,7 +176,7 @@ static int line_with_no_break_space(struct syntax_cursor cursor, int first, int 
 
 static int explain_encoding(const yaml_parser_t *failed, struct syntax_cursor start, char *why, size_t why_size)
 {
-    if (strstr(failed->problem, "control") != NULL && failed->problem_value != 0) {
+    if (strstr(failed->problem, "control") != nullptr && failed->problem_value != 0) {
         (void)snprintf(why, why_size, "remove the control character U+%04X", (unsigned)failed->problem_value);
     } else {
         (void)snprintf(why, why_size, "this line is not UTF-8: save the file as UTF-8");
@@ -187,18 +187,18 @@ static int explain_encoding(const yaml_parser_t *failed, struct syntax_cursor st
 static bool has_unquoted_cron(const char *line)
 {
     const char *key = strstr(line, "cron:");
-    if (key == NULL || memchr(line, '#', (size_t)(key - line)) != NULL) {
+    if (key == nullptr || memchr(line, '#', (size_t)(key - line)) != nullptr) {
         return false;
     }
     const char *value = key + strlen("cron:");
     value += strspn(value, " \t");
     return value[0] == '*' || value[0] == '@' || value[0] == '?' ||
-           (value[0] != '"' && value[0] != '\'' && strstr(value, ",*") != NULL);
+           (value[0] != '"' && value[0] != '\'' && strstr(value, ",*") != nullptr);
 }
 
 static bool has_context(const yaml_parser_t *failed, const char *word)
 {
-    return failed->context != NULL && strstr(failed->context, word) != NULL;
+    return failed->context != nullptr && strstr(failed->context, word) != nullptr;
 }
 
 /* Returns a hint if the failing line shows a common mistake, else NULL. */
@@ -206,13 +206,13 @@ static const char *line_hint(const yaml_parser_t *failed, const char *line)
 {
     bool is_in_line = failed->problem_mark.column < strlen(line);
     const char *at = is_in_line ? line + failed->problem_mark.column : "";
-    if (*at == '\t' || memchr(line, '\t', strspn(line, " \t")) != NULL) {
-        return strstr(failed->problem, "tab") != NULL || *at == '\t' ? "YAML allows no tab here: use spaces" : NULL;
+    if (*at == '\t' || memchr(line, '\t', strspn(line, " \t")) != nullptr) {
+        return strstr(failed->problem, "tab") != nullptr || *at == '\t' ? "YAML allows no tab here: use spaces" : nullptr;
     }
     if (strncmp(line, "```", 3) == 0) {
         return "remove the Markdown code fence";
     }
-    if (strstr(failed->problem, "mapping values") != NULL) {
+    if (strstr(failed->problem, "mapping values") != nullptr) {
         return "a key isn't allowed here: check the indentation and the colon of the line above, or quote a value with "
                "\": \"";
     }
@@ -222,7 +222,7 @@ static const char *line_hint(const yaml_parser_t *failed, const char *line)
     if (has_context(failed, "alias") || has_context(failed, "anchor") || has_context(failed, "next token")) {
         return "a value begins with one of * & @ % `: quote it";
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Explains an unclosed quote or bracket, or a key without a colon, which libyaml reports only at a later line. Fills
@@ -230,7 +230,7 @@ static const char *line_hint(const yaml_parser_t *failed, const char *line)
 static int explain_unclosed(const yaml_parser_t *failed, const struct survey *survey, char *why, size_t why_size)
 {
     int begin_line = (int)failed->context_mark.line + 1;
-    if (survey->quote_line != 0 || (has_context(failed, "quoted") && strstr(failed->problem, "unexpected") != NULL)) {
+    if (survey->quote_line != 0 || (has_context(failed, "quoted") && strstr(failed->problem, "unexpected") != nullptr)) {
         (void)snprintf(why, why_size, "the quotation mark in this line isn't closed");
         return survey->quote_line != 0 ? survey->quote_line : begin_line;
     }
@@ -248,7 +248,7 @@ static int explain_unclosed(const yaml_parser_t *failed, const struct survey *su
 int syntax_explain(const yaml_parser_t *failed, const uint8_t *text, size_t len, char *why, size_t why_size)
 {
     const struct syntax_cursor start = {.text = text, .len = len, .encoding = failed->encoding, .line = 1};
-    if (failed->problem == NULL) {
+    if (failed->problem == nullptr) {
         (void)snprintf(why, why_size, "out of memory");
         return 0;
     }
@@ -264,11 +264,11 @@ int syntax_explain(const yaml_parser_t *failed, const uint8_t *text, size_t len,
     struct survey survey = survey_make(text, len, line);
     char copy[LINE_BYTES];
     line_copy(start, line, copy);
-    const char *hint = survey.quote_line == 0 ? line_hint(failed, copy) : NULL;
-    int begin_line = hint == NULL ? explain_unclosed(failed, &survey, why, why_size) : 0;
+    const char *hint = survey.quote_line == 0 ? line_hint(failed, copy) : nullptr;
+    int begin_line = hint == nullptr ? explain_unclosed(failed, &survey, why, why_size) : 0;
     if (begin_line != 0) {
         return begin_line;
     }
-    (void)snprintf(why, why_size, "%s", hint != NULL ? hint : failed->problem);
+    (void)snprintf(why, why_size, "%s", hint != nullptr ? hint : failed->problem);
     return line;
 }

@@ -30,13 +30,13 @@ enum {
 static bool is_wanted(const json_t *pair, const char *holder, const json_t *timetables)
 {
     return strcmp(json_string_value(json_array_get(pair, 0)), holder) == 0 &&
-           json_object_get(timetables, json_string_value(json_array_get(pair, 1))) != NULL;
+           json_object_get(timetables, json_string_value(json_array_get(pair, 1))) != nullptr;
 }
 
 /* Appends [holder, schedule, since_s, file] to `pairs` for each timetable. `file` is left out if it is unknown. */
 static void pairs_append(json_t *pairs, json_t *timetables, const char *holder)
 {
-    for (void *at = json_object_iter(timetables); at != NULL; at = json_object_iter_next(timetables, at)) {
+    for (void *at = json_object_iter(timetables); at != nullptr; at = json_object_iter_next(timetables, at)) {
         const json_t *entry = json_object_iter_value(at);
         (void)json_array_append_new(pairs, json_pack("[ssIO*]", holder, json_object_iter_key(at),
                                                      json_integer_value(json_object_get(entry, "since_s")),
@@ -49,7 +49,7 @@ static void pairs_append(json_t *pairs, json_t *timetables, const char *holder)
  * withdrawal. */
 static void state_save(struct sync *sync, const char *holder, json_t *timetables)
 {
-    if (sync->state_file == NULL) {
+    if (sync->state_file == nullptr) {
         return;
     }
     json_t *pairs = json_copy(sync->declarations.withdrawals);
@@ -95,7 +95,7 @@ void declarations_open(struct sync *sync)
 
 json_t *sync_saved_ids(const struct sync *sync)
 {
-    json_t *ids = json_is_array(sync->saved) ? json_object() : NULL;
+    json_t *ids = json_is_array(sync->saved) ? json_object() : nullptr;
     for (size_t i = 0; i < json_array_size(sync->saved); i++) {
         const json_t *pair = json_array_get(sync->saved, i);
         (void)json_object_set_new(ids, json_string_value(json_array_get(pair, 1)),
@@ -155,15 +155,15 @@ static bool is_same_timetable(json_t *one, json_t *other)
 /* Fills the empty list of declarations from `timetables`, the most urgent first. */
 static void list_fill(struct sync *sync, json_t *timetables)
 {
-    for (void *at = json_object_iter(timetables); at != NULL; at = json_object_iter_next(timetables, at)) {
+    for (void *at = json_object_iter(timetables); at != nullptr; at = json_object_iter_next(timetables, at)) {
         const json_t *entry = json_object_iter_value(at);
         json_t *legacy = json_object_get(entry, "legacy");
         struct declaration declaration = {.schedule = json_object_iter_key(at),
-                                          .has_legacy_id = legacy != NULL,
+                                          .has_legacy_id = legacy != nullptr,
                                           .late_firing_s = json_integer_value(json_object_get(entry, "late_firing_s")),
                                           .position = sync->declarations.count,
                                           .body = json_object_get(entry, "body")};
-        if (declaration.body == NULL) {
+        if (declaration.body == nullptr) {
             /* A file error keeps this job from being loaded. It may miss firings meanwhile, so its ledger must be read
              * again once it is loaded. */
             (void)json_object_del(sync->declarations.resumed, declaration.schedule);
@@ -172,7 +172,7 @@ static void list_fill(struct sync *sync, json_t *timetables)
         const json_t *previous = json_object_get(sync->timetables, declaration.schedule);
         declaration.is_changed = !is_same_timetable(declaration.body, json_object_get(previous, "body"));
         sync->declarations.list[sync->declarations.count++] = declaration;
-        if (legacy != NULL) {
+        if (legacy != nullptr) {
             (void)json_object_set(sync->declarations.legacy, result_string(legacy, "id"), legacy);
         }
     }
@@ -190,7 +190,7 @@ static void list_schedule(struct declarations *declarations)
     for (size_t i = 0; i < declarations->count; i++) {
         const char *schedule = declarations->list[i].schedule;
         (void)json_object_set_new(declarations->indexes, schedule, json_integer((json_int_t)i));
-        if (json_object_get(declarations->incomplete, schedule) != NULL) {
+        if (json_object_get(declarations->incomplete, schedule) != nullptr) {
             agenda_set(&declarations->rereads_due, i, 0);
         }
     }
@@ -213,8 +213,8 @@ static size_t index_of(const struct sync *sync, const struct declaration *declar
 void declarations_replace(struct sync *sync, const char *holder, json_t *timetables)
 {
     struct declarations *declarations = &sync->declarations;
-    if (sync->client != NULL) {
-        for (void *at = json_object_iter(sync->timetables); at != NULL;
+    if (sync->client != nullptr) {
+        for (void *at = json_object_iter(sync->timetables); at != nullptr;
              at = json_object_iter_next(sync->timetables, at)) {
             (void)json_array_append_new(declarations->withdrawals,
                                         json_pack("[ss]", baton_holder(sync->client), json_object_iter_key(at)));
@@ -233,7 +233,7 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
     declarations->list = calloc(json_object_size(timetables) + 1, sizeof *declarations->list);
     (void)json_object_clear(declarations->legacy);
     declarations->needs_lookup = true;
-    if (declarations->list != NULL) {
+    if (declarations->list != nullptr) {
         list_fill(sync, timetables);
         list_schedule(declarations);
     }
@@ -255,12 +255,12 @@ void declarations_reconcile(struct sync *sync, const json_t *schedules)
     for (size_t i = 0; i < json_array_size(schedules); i++) {
         const char *schedule = json_string_value(json_array_get(schedules, i));
         const json_t *index = json_object_get(declarations->indexes, schedule);
-        if (index != NULL) {
+        if (index != nullptr) {
             struct declaration *declaration = &declarations->list[json_integer_value(index)];
             agenda_set(&declarations->due, index_of(sync, declaration), 0);
             declaration->is_answered = declaration->is_answered && !declaration->has_legacy_id;
             declarations->needs_lookup |= declaration->has_legacy_id;
-        } else if (json_object_get(sync->timetables, schedule) == NULL) {
+        } else if (json_object_get(sync->timetables, schedule) == nullptr) {
             (void)json_array_append_new(declarations->withdrawals, json_pack("[ss]", holder, schedule));
         }
     }
@@ -289,7 +289,7 @@ void declarations_reread(struct sync *sync, const json_t *schedules)
     for (size_t i = 0; i < json_array_size(schedules); i++) {
         const char *schedule = json_string_value(json_array_get(schedules, i));
         const json_t *index = json_object_get(declarations->indexes, schedule);
-        if (index != NULL) {
+        if (index != nullptr) {
             (void)json_object_del(declarations->resumed, schedule);
             declarations->list[json_integer_value(index)].is_answered = false;
             agenda_set(&declarations->due, (size_t)json_integer_value(index), 0);
@@ -448,7 +448,7 @@ static void take_timetable(struct sync *sync, struct declaration *declaration, c
     char problem[512] = "";
     const json_t *conflicts = json_object_get(timetable, "conflicts");
     const char *first = json_string_value(json_array_get(conflicts, 0));
-    if (first != NULL) {
+    if (first != nullptr) {
         (void)snprintf(problem, sizeof problem,
                        "\"%.256s\"%s declared a different timetable: give all hosts the same job", first,
                        json_array_size(conflicts) > 1 ? " and others" : "");
@@ -482,7 +482,7 @@ static bool is_own_conflict(const struct sync *sync, const json_t *timetable)
     const json_t *conflicts = json_object_get(timetable, "conflicts");
     for (size_t i = 0; i < json_array_size(conflicts); i++) {
         const char *host = json_string_value(json_array_get(conflicts, i));
-        if (host != NULL && strcmp(host, baton_holder(sync->client)) == 0) {
+        if (host != nullptr && strcmp(host, baton_holder(sync->client)) == 0) {
             return true;
         }
     }
@@ -503,12 +503,12 @@ static void report_rejection(struct sync *sync, struct declaration *declaration,
 
 static void declare(struct sync *sync, struct declaration *declaration)
 {
-    if (json_object_get(sync->declarations.resumed, declaration->schedule) == NULL &&
+    if (json_object_get(sync->declarations.resumed, declaration->schedule) == nullptr &&
         !read_history(sync, declaration)) {
         return;
     }
     struct baton_result result;
-    json_t *timetable = NULL;
+    json_t *timetable = nullptr;
     bool is_accepted = put_timetable(sync, declaration, &timetable, &result);
     /* A conflict with this host's own name means that a clone of this host declared the timetable in force. The PUT
      * above has replaced the clone in the service's list of declarers. That timetable may thus have no declarer left,
@@ -534,14 +534,14 @@ static void delete_timetable(struct sync *sync, const json_t *pair, struct baton
     char *holder = baton_call_escape(json_string_value(json_array_get(pair, 0)));
     char path[PATH_BYTES];
     struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true};
-    if (holder == NULL) {
+    if (holder == nullptr) {
         (void)result_set(result, BATON_UNAVAILABLE, "out of memory");
         return;
     }
     (void)snprintf(path, sizeof path, "/schedules/%s/timetable?holder=%s&agent=%s",
                    json_string_value(json_array_get(pair, 1)), holder, sync->listing.agent);
     free(holder);
-    (void)baton_call(sync->client, &call, NULL, result);
+    (void)baton_call(sync->client, &call, nullptr, result);
 }
 
 static void withdraw_first(struct sync *sync)

@@ -31,7 +31,7 @@ static uint64_t in_about_ms(uint64_t ms)
 
 static bool is_ours(const struct sync *sync, const char *schedule)
 {
-    return schedule != NULL && json_object_get(sync->timetables, schedule) != NULL;
+    return schedule != nullptr && json_object_get(sync->timetables, schedule) != nullptr;
 }
 
 /* ---- the stream ---- */
@@ -61,10 +61,10 @@ static bool take_event(void *context, const char *kind, const char *id, const ch
 {
     struct sync *sync = context;
     struct feed *feed = &sync->feed;
-    json_t *data = json_loads(text, 0, NULL);
+    json_t *data = json_loads(text, 0, nullptr);
     const char *schedule = json_string_value(json_object_get(data, "schedule_id"));
     struct sync_notice notice;
-    if (id != NULL && name_is_printable(id, EVENT_STREAM_WORD_MAX)) {
+    if (id != nullptr && name_is_printable(id, EVENT_STREAM_WORD_MAX)) {
         (void)snprintf(feed->last_id, sizeof feed->last_id, "%s", id);
     }
     if (strcmp(kind, "reset") == 0) {
@@ -72,7 +72,7 @@ static bool take_event(void *context, const char *kind, const char *id, const ch
     } else if (strcmp(kind, "leader") == 0) {
         feed->open_ms = json_is_string(json_object_get(data, "leader")) ? SYNC_NEVER : in_about_ms(WITHOUT_LEADER_MS);
     } else if (strcmp(kind, "timetable") == 0) {
-        sync->declarations.needs_lookup |= schedule != NULL && legacy_find(sync, schedule) != NULL;
+        sync->declarations.needs_lookup |= schedule != nullptr && legacy_find(sync, schedule) != nullptr;
     } else if (is_ours(sync, schedule) && strcmp(kind, "triggered") == 0) {
         feed->list_ms = 0;
     } else if (is_ours(sync, schedule) && sync_notice_parse(SYNC_CLOSED, schedule, data, &notice)) {
@@ -169,7 +169,7 @@ static void take_triggers(void *context, struct sync *sync, const json_t *timeta
 {
     (void)context;
     const char *schedule = json_string_value(json_object_get(timetable, "schedule_id"));
-    const json_t *triggers = is_ours(sync, schedule) ? json_object_get(timetable, "triggers") : NULL;
+    const json_t *triggers = is_ours(sync, schedule) ? json_object_get(timetable, "triggers") : nullptr;
     for (size_t i = 0; i < json_array_size(triggers); i++) {
         struct sync_notice notice;
         if (sync_notice_parse(SYNC_TRIGGERED, schedule, json_array_get(triggers, i), &notice)) {
@@ -210,7 +210,7 @@ uint64_t feed_work(struct sync *sync)
         feed->list_ms = SYNC_NEVER;
         feed->poll_ms = in_about_ms(feed->is_heard ? POLL_STREAMING_MS : POLL_MS);
         struct baton_result result;
-        if (sync_list_timetables(sync, "triggered=true", take_triggers, NULL, &result) == BATON_UNAVAILABLE &&
+        if (sync_list_timetables(sync, "triggered=true", take_triggers, nullptr, &result) == BATON_UNAVAILABLE &&
             feed->list_ms == SYNC_NEVER) {
             feed->list_ms = feed->poll_ms = result.remaining_ms + in_about_ms(POLL_RETRY_MS);
         }

@@ -17,12 +17,12 @@ static const char *key_render(struct given_up_key key, char text[KEY_BYTES])
 bool given_up_open(struct given_up *given_up, const char *directory, const char *name)
 {
     *given_up = (struct given_up){.firings = json_object()};
-    if (directory == NULL ||
+    if (directory == nullptr ||
         snprintf(given_up->path, PATH_MAX, "%s/given-up-%.230s.json", directory, name) >= PATH_MAX) {
         given_up->path[0] = 0;
     }
     return access(given_up->path, F_OK) != 0 ||
-           json_object_update_new(given_up->firings, json_load_file(given_up->path, 0, NULL)) == 0;
+           json_object_update_new(given_up->firings, json_load_file(given_up->path, 0, nullptr)) == 0;
 }
 
 void given_up_close(struct given_up *given_up)
@@ -40,12 +40,12 @@ void given_up_add(struct given_up *given_up, struct given_up_key key, int64_t wi
 bool given_up_has(const struct given_up *given_up, struct given_up_key key)
 {
     char text[KEY_BYTES];
-    return json_object_size(given_up->firings) > 0 && json_object_get(given_up->firings, key_render(key, text)) != NULL;
+    return json_object_size(given_up->firings) > 0 && json_object_get(given_up->firings, key_render(key, text)) != nullptr;
 }
 
 static void forget_ended(json_t *firings, int64_t wall_ms)
 {
-    for (void *at = json_object_iter(firings), *next; at != NULL; at = next) {
+    for (void *at = json_object_iter(firings), *next; at != nullptr; at = next) {
         next = json_object_iter_next(firings, at);
         if (json_integer_value(json_object_iter_value(at)) <= wall_ms) {
             (void)json_object_del(firings, json_object_iter_key(at));

@@ -131,7 +131,7 @@ static bool send_stop(struct identity *identity, uint64_t timeout_ms)
                                                        : json_incref(identity->body);
     struct baton_call call = {.body = body, .timeout_ms = timeout_ms};
     struct baton_result result;
-    json_t *response = NULL;
+    json_t *response = nullptr;
     bool is_sent =
         !identity->is_known || (json_object_set_new(body, "stopping", json_true()) == 0 &&
                                 heartbeat_post(identity->client, call, &response, &result) != BATON_UNAVAILABLE);
@@ -146,10 +146,10 @@ static bool send_stop(struct identity *identity, uint64_t timeout_ms)
 static json_t *send_body(struct heartbeat *heartbeat, json_t *body, struct baton_result *result)
 {
     struct baton_call call = {.body = body, .timeout_ms = TIMEOUT_MS, .is_one_round = true};
-    json_t *response = NULL;
+    json_t *response = nullptr;
     if (heartbeat_post(heartbeat->current.client, call, &response, result) != BATON_OK) {
         json_decref(response);
-        response = NULL;
+        response = nullptr;
     }
     json_decref(body);
     return response;
@@ -177,14 +177,14 @@ static json_t *send_fallback(struct heartbeat *heartbeat, const char *refusal)
     (void)snprintf(text, sizeof text, "%.480s", refusal);
     result_make_utf8(text);
     bool is_reported = heartbeat->revision[0] != 0 && strcmp(text, heartbeat->reported) == 0;
-    json_t *response = is_reported ? send_short(heartbeat, &result) : NULL;
-    if (response == NULL) {
+    json_t *response = is_reported ? send_short(heartbeat, &result) : nullptr;
+    if (response == nullptr) {
         json_t *body = body_brief(&heartbeat->current, "rejected", text);
         (void)json_object_set_new(body, "rejected_kind", json_string("over_limit"));
         response = send_body(heartbeat, body, &result);
-        result_clean(heartbeat->reported, sizeof heartbeat->reported, response != NULL ? text : "");
+        result_clean(heartbeat->reported, sizeof heartbeat->reported, response != nullptr ? text : "");
     }
-    return response == NULL && !is_reported && heartbeat->revision[0] != 0 ? send_short(heartbeat, &result) : response;
+    return response == nullptr && !is_reported && heartbeat->revision[0] != 0 ? send_short(heartbeat, &result) : response;
 }
 
 /* Sends the full form, and the fallback if that is refused. Returns the response of whichever was accepted, or NULL.
@@ -192,10 +192,10 @@ static json_t *send_fallback(struct heartbeat *heartbeat, const char *refusal)
 static json_t *send_full(struct heartbeat *heartbeat, struct baton_result *result)
 {
     json_t *response = send_body(heartbeat, json_incref(heartbeat->current.body), result);
-    if (response != NULL) {
+    if (response != nullptr) {
         heartbeat->is_changed = false;
         heartbeat->reported[0] = heartbeat->current.fallback_revision[0] = 0;
-    } else if (is_report_refused(result) && (response = send_fallback(heartbeat, result->text)) != NULL) {
+    } else if (is_report_refused(result) && (response = send_fallback(heartbeat, result->text)) != nullptr) {
         heartbeat->is_changed = true;
         result_clean(heartbeat->current.fallback_revision, sizeof heartbeat->current.fallback_revision,
                      result_string(response, "revision"));
@@ -288,10 +288,10 @@ static void publish(struct heartbeat *heartbeat)
     json_t *unread = heartbeat->published.former_jobs;
     json_decref(heartbeat->published.triggers);
     heartbeat->published = heartbeat->news;
-    heartbeat->published.former_jobs = unread != NULL ? unread : heartbeat->news.former_jobs;
-    heartbeat->published.is_pending = heartbeat->next.client != NULL;
+    heartbeat->published.former_jobs = unread != nullptr ? unread : heartbeat->news.former_jobs;
+    heartbeat->published.is_pending = heartbeat->next.client != nullptr;
     heartbeat->published.has_namesake = heartbeat->losses >= NAMESAKE_LOSSES;
-    heartbeat->news.triggers = heartbeat->news.former_jobs = NULL;
+    heartbeat->news.triggers = heartbeat->news.former_jobs = nullptr;
     (void)pthread_mutex_unlock(&heartbeat->mutex);
     (void)eventfd_write(heartbeat->news_fd, 1);
 }
@@ -334,11 +334,11 @@ static bool recall(struct heartbeat *heartbeat, struct baton_result *result)
     const json_t *body = heartbeat->current.body;
     char path[sizeof "/hosts/" + (size_t)3 * BATON_NAME_MAX];
     char *holder = baton_call_escape(result_string(body, "host"));
-    (void)snprintf(path, sizeof path, "/hosts/%s", holder != NULL ? holder : "");
+    (void)snprintf(path, sizeof path, "/hosts/%s", holder != nullptr ? holder : "");
     free(holder);
     struct baton_call call = {
         .method = "GET", .path = path, .may_repeat = true, .timeout_ms = TIMEOUT_MS, .is_one_round = true};
-    json_t *host = NULL;
+    json_t *host = nullptr;
     if (baton_call(heartbeat->current.client, &call, &host, result) == BATON_OK) {
         heartbeat->news.owns_former_jobs = is_only_absent_agent(host, result_string(body, "agent"));
         heartbeat->news.former_jobs = json_deep_copy(json_object_get(host, "jobs"));
@@ -356,7 +356,7 @@ static void beat(struct heartbeat *heartbeat)
     struct baton_result result;
     heartbeat->losses = began_ms - heartbeat->lost_ms < NAMESAKE_QUIET_MS ? heartbeat->losses : 0;
     go_home(heartbeat);
-    json_t *response = NULL;
+    json_t *response = nullptr;
     if (!heartbeat->recalls || recall(heartbeat, &result)) {
         response = is_full ? send_full(heartbeat, &result) : send_short(heartbeat, &result);
     }
@@ -367,7 +367,7 @@ static void beat(struct heartbeat *heartbeat)
         (void)json_object_del(heartbeat->current.body, "displaced");
     }
     heartbeat->failures = is_outage(&result) ? heartbeat->failures + 1 : 0;
-    if (response != NULL) {
+    if (response != nullptr) {
         handle_success(heartbeat, response, &result);
         compare_clocks(heartbeat, response, began_ms);
     } else {
@@ -375,7 +375,7 @@ static void beat(struct heartbeat *heartbeat)
     }
     const struct pace_heartbeat last = {.failures = heartbeat->failures,
                                         .retry_after_ms = result.remaining_ms,
-                                        .is_in_step = response != NULL && !was_accepted};
+                                        .is_in_step = response != nullptr && !was_accepted};
     heartbeat->due_ms =
         (last.failures > 0 ? clock_boot_ms() : began_ms) + pace_heartbeat_ms(&last, random_below(UINT32_MAX));
     json_decref(response);
@@ -391,7 +391,7 @@ static void beat(struct heartbeat *heartbeat)
 static void replace_identity(struct heartbeat *heartbeat, struct identity next)
 {
     struct identity *current = &heartbeat->current;
-    if (current->client != NULL && has_same_name(current, &next) && shares_endpoint(current->client, next.client)) {
+    if (current->client != nullptr && has_same_name(current, &next) && shares_endpoint(current->client, next.client)) {
         next.is_known = current->is_known;
         (void)json_object_set(next.body, "clock_error_ms", json_object_get(current->body, "clock_error_ms"));
         memcpy(next.fallback_revision, current->fallback_revision, sizeof next.fallback_revision);
@@ -423,13 +423,13 @@ static void adopt_changes(struct heartbeat *heartbeat)
     struct identity next = heartbeat->next;
     json_t *amendments = heartbeat->amendments;
     heartbeat->next = (struct identity){0};
-    heartbeat->amendments = NULL;
+    heartbeat->amendments = nullptr;
     (void)pthread_mutex_unlock(&heartbeat->mutex);
-    if (next.client != NULL) {
+    if (next.client != nullptr) {
         replace_identity(heartbeat, next);
     }
     json_t *body = heartbeat->current.body;
-    for (void *at = json_object_iter(amendments); at != NULL; at = json_object_iter_next(amendments, at)) {
+    for (void *at = json_object_iter(amendments); at != nullptr; at = json_object_iter_next(amendments, at)) {
         const char *key = json_object_iter_key(at);
         json_t *value = json_object_iter_value(at);
         if (!json_equal(value, json_object_get(body, key)) && json_object_set(body, key, value) == 0) {
@@ -450,7 +450,7 @@ static void *heartbeat_run(void *context)
         eventfd_t count;
         if (now_ms >= heartbeat->due_ms) {
             beat(heartbeat);
-        } else if (heartbeat->former.client != NULL && heartbeat->has_epoch) {
+        } else if (heartbeat->former.client != nullptr && heartbeat->has_epoch) {
             (void)send_stop(&heartbeat->former, STOP_MS);
             identity_close(&heartbeat->former);
         } else {
@@ -463,7 +463,7 @@ static void *heartbeat_run(void *context)
     if (!is_past_end(heartbeat) && send_stop(&heartbeat->current, STOP_MS)) {
         (void)send_stop(&heartbeat->former, STOP_MS);
     }
-    return NULL;
+    return nullptr;
 }
 
 /* ---- functions for the other threads ---- */
@@ -484,8 +484,8 @@ static void heartbeat_free(struct heartbeat *heartbeat)
 struct heartbeat *heartbeat_open(bool recalls)
 {
     struct heartbeat *heartbeat = malloc(sizeof *heartbeat);
-    if (heartbeat == NULL) {
-        return NULL;
+    if (heartbeat == nullptr) {
+        return nullptr;
     }
     *heartbeat = (struct heartbeat){.wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
                                     .news_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
@@ -493,18 +493,18 @@ struct heartbeat *heartbeat_open(bool recalls)
                                     .recalls = recalls,
                                     .due_ms = UINT64_MAX};
     bool is_ready = heartbeat->wake >= 0 && heartbeat->news_fd >= 0;
-    int error = is_ready ? pthread_create(&heartbeat->thread, NULL, heartbeat_run, heartbeat) : errno;
+    int error = is_ready ? pthread_create(&heartbeat->thread, nullptr, heartbeat_run, heartbeat) : errno;
     if (error == 0) {
         return heartbeat;
     }
     heartbeat_free(heartbeat);
     errno = error;
-    return NULL;
+    return nullptr;
 }
 
 void heartbeat_close(struct heartbeat *heartbeat)
 {
-    if (heartbeat == NULL) {
+    if (heartbeat == nullptr) {
         return;
     }
     (void)pthread_mutex_lock(&heartbeat->mutex);
@@ -512,7 +512,7 @@ void heartbeat_close(struct heartbeat *heartbeat)
     (void)pthread_mutex_unlock(&heartbeat->mutex);
     atomic_store(&heartbeat->end_ms, clock_boot_ms() + (may_be_known ? STOP_MS : STOP_UNKNOWN_MS));
     (void)eventfd_write(heartbeat->wake, 1);
-    (void)pthread_join(heartbeat->thread, NULL);
+    (void)pthread_join(heartbeat->thread, nullptr);
     heartbeat_free(heartbeat);
 }
 
@@ -522,7 +522,7 @@ void heartbeat_configure(struct heartbeat *heartbeat, struct baton *client, json
     identity_close(&heartbeat->next);
     json_decref(heartbeat->amendments);
     heartbeat->next = (struct identity){.client = client, .body = body};
-    heartbeat->amendments = NULL;
+    heartbeat->amendments = nullptr;
     heartbeat->published.is_pending = true;
     (void)pthread_mutex_unlock(&heartbeat->mutex);
     (void)eventfd_write(heartbeat->wake, 1);
@@ -531,7 +531,7 @@ void heartbeat_configure(struct heartbeat *heartbeat, struct baton *client, json
 void heartbeat_amend(struct heartbeat *heartbeat, json_t *fields)
 {
     (void)pthread_mutex_lock(&heartbeat->mutex);
-    heartbeat->amendments = heartbeat->amendments != NULL ? heartbeat->amendments : json_object();
+    heartbeat->amendments = heartbeat->amendments != nullptr ? heartbeat->amendments : json_object();
     (void)json_object_update_new(heartbeat->amendments, fields);
     (void)pthread_mutex_unlock(&heartbeat->mutex);
     (void)eventfd_write(heartbeat->wake, 1);
@@ -548,7 +548,7 @@ struct heartbeat_news heartbeat_read(struct heartbeat *heartbeat)
     (void)eventfd_read(heartbeat->news_fd, &count);
     (void)pthread_mutex_lock(&heartbeat->mutex);
     struct heartbeat_news news = heartbeat->published;
-    heartbeat->published.triggers = heartbeat->published.former_jobs = NULL;
+    heartbeat->published.triggers = heartbeat->published.former_jobs = nullptr;
     (void)pthread_mutex_unlock(&heartbeat->mutex);
     return news;
 }

@@ -48,7 +48,7 @@ static void notify_open_firings(struct sync *sync, const char *schedule, const j
 static enum baton_status read_cursor(struct sync *sync, const char *schedule, int64_t *cursor_s,
                                      struct baton_result *result)
 {
-    json_t *timetable = NULL;
+    json_t *timetable = nullptr;
     enum baton_status status = get(sync, schedule, "/timetable", &timetable, result);
     if (!datetime_parse(result_string(timetable, "next_at"), cursor_s)) {
         *cursor_s = INT64_MAX;
@@ -69,12 +69,12 @@ static enum baton_status read_ledger(struct sync *sync, const char *schedule, in
 enum baton_status history_read(struct sync *sync, const char *schedule, int64_t *cursor_s, struct baton_result *result)
 {
     struct sync_notice notice = {.kind = SYNC_HISTORY};
-    json_t *ledger = NULL;
+    json_t *ledger = nullptr;
     enum baton_status status = read_ledger(sync, schedule, cursor_s, &ledger, result);
     const json_t *firings = json_object_get(ledger, "firings");
     if (status == BATON_OK && earliest_s(firings) == INT64_MAX) {
         /* The timetable may have been declared only just now, so it proves nothing about the time before its cursor. */
-        json_t *runs = NULL;
+        json_t *runs = nullptr;
         status = get(sync, schedule, "/runs", &runs, result);
         int64_t first_run_s = earliest_s(json_object_get(runs, "runs"));
         notice.planned_s = MIN(first_run_s, *cursor_s);
@@ -92,7 +92,7 @@ enum baton_status history_read(struct sync *sync, const char *schedule, int64_t 
 bool history_reread(struct sync *sync, const char *schedule, int64_t until_s)
 {
     struct baton_result result;
-    json_t *ledger = NULL;
+    json_t *ledger = nullptr;
     int64_t cursor_s;
     bool is_read = read_ledger(sync, schedule, &cursor_s, &ledger, &result) == BATON_OK;
     notify_open_firings(sync, schedule, json_object_get(ledger, "firings"));

@@ -11,7 +11,7 @@
 #include "lib/result.h"
 #include "shared/time/datetime.h"
 
-_Static_assert(sizeof(struct sync_notice) <= PIPE_BUF, "a notice is written and read in one piece");
+static_assert(sizeof(struct sync_notice) <= PIPE_BUF, "a notice is written and read in one piece");
 
 /* Blocks while the pipe is full, until the loop reads or closes it. */
 void sync_notify(struct sync *sync, const struct sync_notice *notice)
@@ -63,7 +63,7 @@ enum baton_status sync_list_timetables(struct sync *sync, const char *query, syn
     char after[BATON_NAME_MAX + 1] = "";
     for (;;) {
         char path[4 * BATON_NAME_MAX];
-        json_t *page = NULL;
+        json_t *page = nullptr;
         (void)snprintf(path, sizeof path, "/timetables?%s%s%s", query, after[0] != 0 ? "&after=" : "", after);
         enum baton_status status = sync_get(sync, path, &page, result);
         const json_t *timetables = json_object_get(page, "timetables");
@@ -71,7 +71,7 @@ enum baton_status sync_list_timetables(struct sync *sync, const char *query, syn
             visit(context, sync, json_array_get(timetables, i));
         }
         const char *next = json_string_value(json_object_get(page, "next"));
-        bool has_more = status == BATON_OK && next != NULL && name_is_schedule(next) && strcmp(next, after) > 0;
+        bool has_more = status == BATON_OK && next != nullptr && name_is_schedule(next) && strcmp(next, after) > 0;
         (void)snprintf(after, sizeof after, "%s", has_more ? next : "");
         json_decref(page);
         if (!has_more) {

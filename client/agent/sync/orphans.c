@@ -25,15 +25,15 @@ enum { RECHECK_MS = 2000 };
 
 static void find_records(struct sync *sync)
 {
-    DIR *directory = sync->records != NULL ? opendir(sync->records) : NULL;
+    DIR *directory = sync->records != nullptr ? opendir(sync->records) : nullptr;
     json_decref(sync->orphans);
     sync->orphans = json_array();
     sync->orphans_due_ms = 0;
     sync->may_have_lost_turns = true;
-    if (directory == NULL) {
+    if (directory == nullptr) {
         return;
     }
-    for (const struct dirent *entry; (entry = readdir(directory)) != NULL;) {
+    for (const struct dirent *entry; (entry = readdir(directory)) != nullptr;) {
         if (entry->d_name[0] != '.') {
             (void)json_array_append_new(sync->orphans, json_sprintf("%s/%s", sync->records, entry->d_name));
         }
@@ -44,7 +44,7 @@ static void find_records(struct sync *sync)
 static enum baton_status send_release(struct sync *sync, const char *path, struct baton_result *result)
 {
     struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true};
-    return baton_call(sync->client, &call, NULL, result);
+    return baton_call(sync->client, &call, nullptr, result);
 }
 
 /* Why a lock is released. */
@@ -76,7 +76,7 @@ static void report_loss(struct sync *sync, const struct record_lock *lock, const
 static json_t *get_lock(struct sync *sync, const char *schedule, struct baton_result *result)
 {
     char path[sizeof "/locks/" + BATON_NAME_MAX];
-    json_t *status = NULL;
+    json_t *status = nullptr;
     (void)snprintf(path, sizeof path, "/locks/%s", schedule);
     (void)sync_get(sync, path, &status, result);
     return status;
@@ -120,7 +120,7 @@ static bool report_success(struct sync *sync, const struct record_lock *lock, in
                            struct baton_result *result)
 {
     char path[BATON_NAME_MAX + 128];
-    json_t *runs = NULL;
+    json_t *runs = nullptr;
     (void)snprintf(path, sizeof path, "/schedules/%s/runs", lock->schedule);
     bool is_awaited = sync_get(sync, path, &runs, result) == BATON_OK && awaits_success(runs, lock);
     json_decref(runs);
@@ -142,7 +142,7 @@ static bool report_failed_start(struct sync *sync, const struct record_lock *loc
 {
     json_t *status = get_lock(sync, lock->schedule, result);
     char *message = baton_call_escape(cause);
-    if (message != NULL && result_has_string(result_find_holder(status, lock->token), "holder", lock->holder)) {
+    if (message != nullptr && result_has_string(result_find_holder(status, lock->token), "holder", lock->holder)) {
         char path[BATON_NAME_MAX + 512];
         (void)snprintf(path, sizeof path, "/locks/%s?token=%" PRIu64 "&outcome=abandoned&message=%s", lock->schedule,
                        lock->token, message);
@@ -156,7 +156,7 @@ static bool report_failed_start(struct sync *sync, const struct record_lock *loc
 /* Reports the results that the loop has queued. Returns false if some remain to be tried again. */
 static bool report_results(struct sync *sync, struct baton_result *result)
 {
-    for (const json_t *entry; (entry = json_array_get(sync->results, 0)) != NULL;) {
+    for (const json_t *entry; (entry = json_array_get(sync->results, 0)) != nullptr;) {
         struct record_lock lock = {.token = (uint64_t)json_integer_value(json_array_get(entry, 2))};
         result_clean(lock.schedule, sizeof lock.schedule, json_string_value(json_array_get(entry, 0)));
         result_clean(lock.holder, sizeof lock.holder, json_string_value(json_array_get(entry, 1)));
@@ -219,9 +219,9 @@ uint32_t orphans_hash_machine(void)
 {
     static const char *const paths[] = {"/etc/machine-id", "/sys/class/dmi/id/product_uuid"};
     uint64_t hash = 0;
-    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
+    for (size_t i = 0; i < _Countof(paths); i++) {
         FILE *file = fopen(paths[i], "re");
-        if (file == NULL) {
+        if (file == nullptr) {
             continue;
         }
         for (int byte; (byte = fgetc(file)) != EOF;) {
@@ -263,7 +263,7 @@ static bool fail_lost_turn(struct sync *sync, const char *schedule, struct baton
     result_clean(lock.schedule, sizeof lock.schedule, schedule);
     result_clean(lock.holder, sizeof lock.holder, baton_holder(sync->client));
     (void)result_number(grant, "token", &lock.token);
-    bool is_lost = is_own_turn(sync, grant) && (sync->records == NULL || !record_is_usable(sync->records, &lock));
+    bool is_lost = is_own_turn(sync, grant) && (sync->records == nullptr || !record_is_usable(sync->records, &lock));
     json_decref(status);
     if (is_lost && record_may_have_process(&lock)) {
         return false;

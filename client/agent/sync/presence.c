@@ -58,7 +58,7 @@ static void take_former_jobs(struct sync *sync, const json_t *jobs)
         json_t *id = json_array_get(jobs, i);
         if (json_is_string(id) && sync_is_placeholder(json_string_value(id))) {
             (void)json_array_append(placeholders, id);
-        } else if (json_is_string(id) && sync->news.owns_former_jobs && sync->state_file != NULL) {
+        } else if (json_is_string(id) && sync->news.owns_former_jobs && sync->state_file != nullptr) {
             (void)json_array_append(sync->former_jobs, id);
         }
     }
@@ -82,10 +82,10 @@ uint64_t presence_work(struct sync *sync)
     if (news->booted_ms != 0 && old.booted_ms == 0) {
         declarations_resume(sync);
     }
-    if (news->former_jobs != NULL) {
+    if (news->former_jobs != nullptr) {
         take_former_jobs(sync, news->former_jobs);
         json_decref(news->former_jobs);
-        news->former_jobs = NULL;
+        news->former_jobs = nullptr;
     }
     /* `former_jobs` are the jobs that the service lists for this host. Withdraw none of them while a configuration file
      * is rejected, because any of them may be defined in that file. */
@@ -108,6 +108,6 @@ uint64_t presence_work(struct sync *sync)
         }
     }
     json_decref(news->triggers);
-    news->triggers = NULL;
+    news->triggers = nullptr;
     return news->is_pending ? sync->configured_ms + FIRST_HEARTBEAT_MS : 0;
 }

@@ -19,10 +19,10 @@ static int lock_open(const char *file, int flags)
 
 static bool has_any_job(const char *file, const json_t *ids)
 {
-    json_t *pairs = json_load_file(file, 0, NULL);
+    json_t *pairs = json_load_file(file, 0, nullptr);
     bool is_found = false;
     for (size_t i = 0; !is_found && i < json_array_size(pairs); i++) {
-        is_found = json_object_get(ids, json_string_value(json_array_get(json_array_get(pairs, i), 1))) != NULL;
+        is_found = json_object_get(ids, json_string_value(json_array_get(json_array_get(pairs, i), 1))) != nullptr;
     }
     json_decref(pairs);
     return is_found;
@@ -44,10 +44,10 @@ static bool is_predecessor(const char *file, const json_t *ids)
 static void inherit(const char *directory, const json_t *ids, const char *own)
 {
     DIR *entries = opendir(directory);
-    if (entries == NULL) {
+    if (entries == nullptr) {
         return;
     }
-    for (const struct dirent *entry; access(own, F_OK) != 0 && (entry = readdir(entries)) != NULL;) {
+    for (const struct dirent *entry; access(own, F_OK) != 0 && (entry = readdir(entries)) != nullptr;) {
         char file[PATH_MAX];
         if (fnmatch("timetables*.json", entry->d_name, 0) == 0 &&
             snprintf(file, sizeof file, "%s/%s", directory, entry->d_name) < PATH_MAX && is_predecessor(file, ids)) {
@@ -61,7 +61,7 @@ char *state_file_claim(const char *directory, const struct state_owner *owner, i
 {
     char *own;
     if (asprintf(&own, "%s/timetables-%.230s.json", directory, owner->name) < 0) {
-        return NULL;
+        return nullptr;
     }
     *lock = lock_open(own, O_WRONLY | O_CREAT);
     if (*lock >= 0 && lockf(*lock, F_TLOCK, 0) == 0 && ftruncate(*lock, 0) == 0) {

@@ -28,7 +28,7 @@ static void reconfigure(struct sync *sync, struct baton *client, json_t *timetab
     (void)pthread_mutex_lock(&sync->mutex);
     struct baton *old = sync->client;
     sync->client = client;
-    atomic_store(&client->stopping, sync->is_closing || sync->next_client != NULL);
+    atomic_store(&client->stopping, sync->is_closing || sync->next_client != nullptr);
     (void)pthread_mutex_unlock(&sync->mutex);
     baton_close(old);
 }
@@ -47,20 +47,20 @@ static bool take_over(struct sync *sync)
     json_t *results = sync->next_results;
     bool is_closing = sync->is_closing;
     sync->listing = sync->next_listing;
-    sync->next_client = NULL;
-    sync->next_timetables = sync->next_doubted = sync->next_missed = sync->next_results = NULL;
+    sync->next_client = nullptr;
+    sync->next_timetables = sync->next_doubted = sync->next_missed = sync->next_results = nullptr;
     (void)pthread_mutex_unlock(&sync->mutex);
-    if (client != NULL) {
+    if (client != nullptr) {
         reconfigure(sync, client, timetables);
     }
-    if (doubted != NULL && sync->client != NULL) {
+    if (doubted != nullptr && sync->client != nullptr) {
         declarations_doubt(sync);
         declarations_reconcile(sync, doubted);
     }
     json_decref(doubted);
     declarations_reread(sync, missed);
     json_decref(missed);
-    if (results != NULL) {
+    if (results != nullptr) {
         (void)json_array_extend(sync->results, results);
         json_decref(results);
         atomic_store(&sync->may_have_orphans, true);
@@ -88,7 +88,7 @@ static void *sync_run(void *context)
     struct sync *sync = context;
     declarations_open(sync);
     while (take_over(sync)) {
-        if (sync->client == NULL) {
+        if (sync->client == nullptr) {
             (void)poll(&(struct pollfd){.fd = sync->wake, .events = POLLIN}, 1, -1);
             continue;
         }
@@ -104,7 +104,7 @@ static void *sync_run(void *context)
     }
     feed_reset(sync);
     declarations_close(sync);
-    return NULL;
+    return nullptr;
 }
 
 /* ---- functions for the agent's loop ---- */
@@ -136,14 +136,14 @@ static void sync_free(struct sync *sync)
 static char *path_in(const char *directory, const char *name)
 {
     char *path;
-    return directory != NULL && asprintf(&path, "%s/%s", directory, name) >= 0 ? path : NULL;
+    return directory != nullptr && asprintf(&path, "%s/%s", directory, name) >= 0 ? path : nullptr;
 }
 
 struct sync *sync_open(const char *directory, const struct state_owner *owner)
 {
     struct sync *sync = malloc(sizeof *sync);
-    if (sync == NULL) {
-        return NULL;
+    if (sync == nullptr) {
+        return nullptr;
     }
     *sync = (struct sync){.wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
                           .notices = {-1, -1},
@@ -155,26 +155,26 @@ struct sync *sync_open(const char *directory, const struct state_owner *owner)
     sync->results = json_array();
     sync->turns = json_object();
     sync->former_jobs = json_array();
-    sync->state_file = directory != NULL ? state_file_claim(directory, owner, &sync->state_lock) : NULL;
-    sync->saved = sync->state_file != NULL ? json_load_file(sync->state_file, 0, NULL) : NULL;
+    sync->state_file = directory != nullptr ? state_file_claim(directory, owner, &sync->state_lock) : nullptr;
+    sync->saved = sync->state_file != nullptr ? json_load_file(sync->state_file, 0, nullptr) : nullptr;
     atomic_init(&sync->may_have_orphans, true);
     bool is_ready = sync->wake >= 0 && pipe2(sync->notices, O_CLOEXEC) == 0 &&
                     fcntl(sync->notices[0], F_SETFL, O_NONBLOCK) == 0 &&
-                    (sync->heartbeat = heartbeat_open(sync->saved == NULL)) != NULL;
-    int error = is_ready ? pthread_create(&sync->thread, NULL, sync_run, sync) : errno;
+                    (sync->heartbeat = heartbeat_open(sync->saved == nullptr)) != nullptr;
+    int error = is_ready ? pthread_create(&sync->thread, nullptr, sync_run, sync) : errno;
     if (error == 0) {
         return sync;
     }
     (void)close(sync->notices[0]);
     sync_free(sync);
     errno = error;
-    return NULL;
+    return nullptr;
 }
 
 /* Wakes the sync thread, and cancels its request in progress. The caller holds the mutex. */
 static void interrupt(struct sync *sync)
 {
-    if (sync->client != NULL) {
+    if (sync->client != nullptr) {
         atomic_store(&sync->client->stopping, true);
     }
     (void)eventfd_write(sync->wake, 1);
@@ -182,8 +182,8 @@ static void interrupt(struct sync *sync)
 
 bool sync_configure(struct sync *sync, struct baton *client, json_t *timetables, json_t *heartbeat)
 {
-    struct baton *second = timetables != NULL && heartbeat != NULL ? client_copy(client) : NULL;
-    if (second == NULL) {
+    struct baton *second = timetables != nullptr && heartbeat != nullptr ? client_copy(client) : nullptr;
+    if (second == nullptr) {
         baton_close(client);
         json_decref(timetables);
         json_decref(heartbeat);
@@ -214,7 +214,7 @@ void sync_amend_heartbeat(struct sync *sync, json_t *fields)
 static void queue(struct sync *sync, json_t **array, json_t *item)
 {
     (void)pthread_mutex_lock(&sync->mutex);
-    *array = *array != NULL ? *array : json_array();
+    *array = *array != nullptr ? *array : json_array();
     (void)json_array_append_new(*array, item);
     (void)pthread_mutex_unlock(&sync->mutex);
     (void)eventfd_write(sync->wake, 1);
@@ -232,7 +232,7 @@ void sync_reread(struct sync *sync, const char *schedule)
 
 void sync_close(struct sync *sync)
 {
-    if (sync == NULL) {
+    if (sync == nullptr) {
         return;
     }
     (void)close(sync->notices[0]);
@@ -240,7 +240,7 @@ void sync_close(struct sync *sync)
     sync->is_closing = true;
     interrupt(sync);
     (void)pthread_mutex_unlock(&sync->mutex);
-    (void)pthread_join(sync->thread, NULL);
+    (void)pthread_join(sync->thread, nullptr);
     sync_free(sync);
 }
 

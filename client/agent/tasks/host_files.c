@@ -37,7 +37,7 @@ static void survey_free(void *data)
 static void survey_start(struct host_files *files, struct tasks *tasks, struct config *config, const struct moment *now)
 {
     struct survey *survey = calloc(1, sizeof *survey);
-    if (survey != NULL) {
+    if (survey != nullptr) {
         survey->config = config_retain(config);
         survey->now_s = now->wall_ms / 1000;
         zone_cache_copy(&survey->zones, &config->zones);
@@ -56,20 +56,20 @@ static void set_fault(struct host_files *files, const char *fault)
 void host_files_reset(struct host_files *files, const struct config *config)
 {
     task_close(&files->task);
-    set_fault(files, config->awaited != NULL ? config->awaited : "");
+    set_fault(files, config->awaited != nullptr ? config->awaited : "");
     files->due_ms = 0;
 }
 
 uint64_t host_files_work(struct host_files *files, struct tasks *tasks, struct config *config, const struct moment *now)
 {
     const struct survey *survey = task_result(files->task);
-    if (survey != NULL) {
+    if (survey != nullptr) {
         zone_cache_copy(&config->zones, &survey->zones);
         set_fault(files, survey->has_credentials ? "" : survey->credentials.text);
         task_close(&files->task);
     }
-    if (files->task == NULL && now->boot_ms >= files->due_ms) {
+    if (files->task == nullptr && now->boot_ms >= files->due_ms) {
         survey_start(files, tasks, config, now);
     }
-    return files->task != NULL ? UINT64_MAX : files->due_ms - now->boot_ms;
+    return files->task != nullptr ? UINT64_MAX : files->due_ms - now->boot_ms;
 }

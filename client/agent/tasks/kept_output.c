@@ -14,7 +14,7 @@ struct sweep {
 static enum archive_retention retention_of(const void *keeps, const char *schedule)
 {
     const json_t *is_kept = json_object_get(keeps, schedule);
-    if (is_kept == NULL) {
+    if (is_kept == nullptr) {
         return ARCHIVE_ORPHAN;
     }
     return json_is_true(is_kept) ? ARCHIVE_KEEP : ARCHIVE_DELETE;
@@ -36,7 +36,7 @@ static void sweep_free(void *data)
 void kept_output_sweep(struct tasks *tasks, const char *state_directory, json_t *keeps)
 {
     struct sweep *sweep = malloc(sizeof *sweep);
-    if (sweep == NULL) {
+    if (sweep == nullptr) {
         json_decref(keeps);
         return;
     }

@@ -6,13 +6,13 @@ struct load *load_open(enum load_kind kind, const struct config_options *options
                        const json_t *changing, int64_t now_s)
 {
     struct load *load = malloc(sizeof *load);
-    if (load == NULL) {
-        return NULL;
+    if (load == nullptr) {
+        return nullptr;
     }
     *load = (struct load){.kind = kind,
                           .options = *options,
                           .previous = config_retain(previous),
-                          .unread = kind == LOAD_SETTLED ? json_deep_copy(changing) : NULL,
+                          .unread = kind == LOAD_SETTLED ? json_deep_copy(changing) : nullptr,
                           .now_s = now_s};
     load->options.previous = previous;
     load->options.legacy_ids = json_deep_copy(options->legacy_ids);
@@ -22,7 +22,7 @@ struct load *load_open(enum load_kind kind, const struct config_options *options
     }
     if (load->options.settings.is_broken) {
         load_close(load);
-        return NULL;
+        return nullptr;
     }
     return load;
 }
@@ -46,7 +46,7 @@ void load_run(void *data)
 struct config *load_take_config(struct load *load)
 {
     struct config *config = load->config;
-    load->config = NULL;
+    load->config = nullptr;
     return config;
 }
 

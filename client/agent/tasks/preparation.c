@@ -6,9 +6,9 @@ static void prepare(void *data)
 {
     struct preparation *preparation = data;
     const struct config_job *job = preparation->job;
-    if (job->spec.user != NULL) {
+    if (job->spec.user != nullptr) {
         preparation->user = user_open(job->spec.user, preparation->why, sizeof preparation->why);
-        preparation->lacks_user = preparation->user == NULL;
+        preparation->lacks_user = preparation->user == nullptr;
         preparation->has_expired =
             job->checks_expiry && user_has_expired(preparation->user, preparation->why, sizeof preparation->why);
     }
@@ -30,10 +30,10 @@ static void preparation_free(void *data)
 struct task *preparation_start(struct tasks *tasks, struct config *config, const struct config_job *job)
 {
     struct preparation *preparation = malloc(sizeof *preparation);
-    if (preparation != NULL) {
+    if (preparation != nullptr) {
         *preparation = (struct preparation){.config = config_retain(config), .job = job, .is_file_read = true};
     }
-    bool needs_host = job->spec.user != NULL || job->spec.environment_file != NULL;
+    bool needs_host = job->spec.user != nullptr || job->spec.environment_file != nullptr;
     return task_start(tasks,
-                      (struct task_work){job->schedule, needs_host ? prepare : NULL, preparation_free, preparation});
+                      (struct task_work){job->schedule, needs_host ? prepare : nullptr, preparation_free, preparation});
 }

@@ -16,7 +16,7 @@ struct write {
 static void write_run(void *data)
 {
     struct write *write = data;
-    if (write->content == NULL) {
+    if (write->content == nullptr) {
         write->error = ENOMEM;
     } else if (!state_file_write(write->path, write->content)) {
         write->error = errno != 0 ? errno : EIO;
@@ -43,12 +43,12 @@ void state_writer_put(struct state_writer *writer, const char *path, const json_
 static void begin_write(struct state_writer *writer, struct tasks *tasks, uint64_t now_ms)
 {
     struct write *write = calloc(1, sizeof *write + strlen(writer->path) + 1);
-    if (write != NULL) {
+    if (write != nullptr) {
         write->content = json_deep_copy(writer->content);
         memcpy(write->path, writer->path, strlen(writer->path) + 1);
     }
     writer->task = task_start(tasks, (struct task_work){writer->path, write_run, write_free, write});
-    writer->is_stale = writer->task == NULL;
+    writer->is_stale = writer->task == nullptr;
     writer->due_ms = now_ms + STATE_FILE_RETRY_MS;
 }
 
@@ -56,7 +56,7 @@ static void end_write(struct state_writer *writer, const struct write *write, st
 {
     if (write->error != 0 && !writer->has_failed) {
         log_event(log, LOG_WARNING, "state file not written", "file", write->path, "reason", strerror(write->error),
-                  NULL);
+                  nullptr);
     }
     writer->has_failed = write->error != 0;
     writer->is_stale = writer->is_stale || writer->has_failed;
@@ -66,10 +66,10 @@ static void end_write(struct state_writer *writer, const struct write *write, st
 uint64_t state_writer_work(struct state_writer *writer, struct tasks *tasks, struct log *log)
 {
     const struct write *write = task_result(writer->task);
-    if (write != NULL) {
+    if (write != nullptr) {
         end_write(writer, write, log);
     }
-    if (!writer->is_stale || writer->task != NULL) {
+    if (!writer->is_stale || writer->task != nullptr) {
         return UINT64_MAX;
     }
     uint64_t now_ms = clock_boot_ms();

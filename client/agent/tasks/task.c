@@ -31,16 +31,16 @@ struct tasks {
 struct tasks *tasks_open(void)
 {
     struct tasks *tasks = calloc(1, sizeof *tasks);
-    if (tasks != NULL && (tasks->ended_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) < 0) {
+    if (tasks != nullptr && (tasks->ended_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) < 0) {
         free(tasks);
-        return NULL;
+        return nullptr;
     }
     return tasks;
 }
 
 void tasks_close(struct tasks *tasks)
 {
-    if (tasks != NULL && tasks->running == NULL) {
+    if (tasks != nullptr && tasks->running == nullptr) {
         (void)close(tasks->ended_fd);
         free(tasks);
     }
@@ -63,13 +63,13 @@ void tasks_collect(struct tasks *tasks)
     if (eventfd_read(tasks->ended_fd, &count) != 0) {
         return;
     }
-    for (struct task **link = &tasks->running, *task; (task = *link) != NULL;) {
+    for (struct task **link = &tasks->running, *task; (task = *link) != nullptr;) {
         if (!atomic_load(&task->has_ended)) {
             link = &task->next;
             continue;
         }
         *link = task->next;
-        (void)pthread_join(task->thread, NULL);
+        (void)pthread_join(task->thread, nullptr);
         task->is_done = true;
         if (task->is_closed) {
             task_free(task);
@@ -80,7 +80,7 @@ void tasks_collect(struct tasks *tasks)
 void tasks_await(struct tasks *tasks, uint64_t timeout_ms)
 {
     const uint64_t until_ms = clock_boot_ms() + timeout_ms;
-    for (uint64_t now_ms; tasks->running != NULL && (now_ms = clock_boot_ms()) < until_ms;) {
+    for (uint64_t now_ms; tasks->running != nullptr && (now_ms = clock_boot_ms()) < until_ms;) {
         (void)poll(&(struct pollfd){.fd = tasks->ended_fd, .events = POLLIN}, 1, (int)(until_ms - now_ms));
         tasks_collect(tasks);
     }
@@ -88,13 +88,13 @@ void tasks_await(struct tasks *tasks, uint64_t timeout_ms)
 
 const char *tasks_take_hung(struct tasks *tasks, uint64_t now_ms)
 {
-    for (struct task *task = tasks->running; task != NULL; task = task->next) {
+    for (struct task *task = tasks->running; task != nullptr; task = task->next) {
         if (!task->is_known_hung && now_ms >= task->began_ms + TASK_HUNG_MS) {
             task->is_known_hung = true;
             return task->subject;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void *task_run(void *context)
@@ -103,13 +103,13 @@ static void *task_run(void *context)
     task->work.run(task->work.data);
     atomic_store(&task->has_ended, true);
     (void)eventfd_write(task->ended_fd, 1);
-    return NULL;
+    return nullptr;
 }
 
 static bool task_start_thread(struct tasks *tasks, struct task *task)
 {
     int count = 0;
-    for (const struct task *other = tasks->running; other != NULL; other = other->next) {
+    for (const struct task *other = tasks->running; other != nullptr; other = other->next) {
         count += strcmp(other->subject, task->subject) == 0;
     }
     if (count >= TASKS_PER_SUBJECT || !client_start_thread(&task->thread, task_run, task)) {
@@ -122,35 +122,35 @@ static bool task_start_thread(struct tasks *tasks, struct task *task)
 
 struct task *task_start(struct tasks *tasks, struct task_work work)
 {
-    if (work.data == NULL) {
-        return NULL;
+    if (work.data == nullptr) {
+        return nullptr;
     }
     struct task *task = malloc(sizeof *task + strlen(work.subject) + 1);
-    if (task == NULL) {
+    if (task == nullptr) {
         work.release(work.data);
-        return NULL;
+        return nullptr;
     }
     *task = (struct task){
-        .work = work, .ended_fd = tasks->ended_fd, .began_ms = clock_boot_ms(), .is_done = work.run == NULL};
+        .work = work, .ended_fd = tasks->ended_fd, .began_ms = clock_boot_ms(), .is_done = work.run == nullptr};
     memcpy(task->subject, work.subject, strlen(work.subject) + 1);
     if (!task->is_done && !task_start_thread(tasks, task)) {
         task_free(task);
-        return NULL;
+        return nullptr;
     }
     return task;
 }
 
 void *task_result(const struct task *task)
 {
-    return task != NULL && task->is_done ? task->work.data : NULL;
+    return task != nullptr && task->is_done ? task->work.data : nullptr;
 }
 
 void task_close(struct task **task)
 {
-    if (*task != NULL && (*task)->is_done) {
+    if (*task != nullptr && (*task)->is_done) {
         task_free(*task);
-    } else if (*task != NULL) {
+    } else if (*task != nullptr) {
         (*task)->is_closed = true;
     }
-    *task = NULL;
+    *task = nullptr;
 }

@@ -13,12 +13,12 @@
  * if an older release wrote the state file, and then matches any file. */
 static bool error_hides_file(const struct config_error *error, const char *path)
 {
-    if (error->job != NULL || error->file->text != NULL) { /* with its last valid text, the file's jobs are loaded */
+    if (error->job != nullptr || error->file->text != nullptr) { /* with its last valid text, the file's jobs are loaded */
         return false;
     }
     /* The path that could not be read may also be a directory or a glob pattern. */
     const char *refused = error->file->absolute;
-    if (strpbrk(refused, "*?[\\") != NULL && fnmatch(refused, path, FNM_PATHNAME | FNM_LEADING_DIR) == 0) {
+    if (strpbrk(refused, "*?[\\") != nullptr && fnmatch(refused, path, FNM_PATHNAME | FNM_LEADING_DIR) == 0) {
         return true;
     }
     size_t len = strlen(refused);
@@ -35,7 +35,7 @@ struct causes {
 static int first_error_of_file(const struct causes *causes, const char *path)
 {
     const json_t *known = json_object_get(causes->by_file, path);
-    if (known != NULL) {
+    if (known != nullptr) {
         return (int)json_integer_value(known);
     }
     int index = 0;
@@ -50,15 +50,15 @@ static int first_error_of_file(const struct causes *causes, const char *path)
 static const struct config_error *find_cause(const struct causes *causes, const char *schedule, const json_t *job)
 {
     const char *path = json_string_value(json_object_get(job, "file"));
-    int index = first_error_of_file(causes, path != NULL ? path : "");
+    int index = first_error_of_file(causes, path != nullptr ? path : "");
     char id[BATON_NAME_MAX + 1];
     (void)snprintf(id, sizeof id, "%s", schedule);
-    for (char *end = id + strlen(id); end != NULL; end = strrchr(id, '@')) { /* a rolling job's schedule is ID@HOST */
+    for (char *end = id + strlen(id); end != nullptr; end = strrchr(id, '@')) { /* a rolling job's schedule is ID@HOST */
         *end = 0;
         const json_t *own = json_object_get(causes->by_job, id);
-        index = own != NULL && json_integer_value(own) < index ? (int)json_integer_value(own) : index;
+        index = own != nullptr && json_integer_value(own) < index ? (int)json_integer_value(own) : index;
     }
-    return index < causes->config->error_count ? &causes->config->errors[index] : NULL;
+    return index < causes->config->error_count ? &causes->config->errors[index] : nullptr;
 }
 
 json_t *file_errors_keep_jobs(const struct config *config, json_t *former)
@@ -68,16 +68,16 @@ json_t *file_errors_keep_jobs(const struct config *config, json_t *former)
     }
     const struct causes causes = {config, json_object(), json_object()};
     for (int i = config->error_count - 1; i >= 0; i--) {
-        if (config->errors[i].job != NULL) {
+        if (config->errors[i].job != nullptr) {
             (void)json_object_set_new_nocheck(causes.by_job, config->errors[i].job, json_integer(i));
         }
     }
     json_t *kept = json_object();
-    for (void *at = json_object_iter(former); at != NULL; at = json_object_iter_next(former, at)) {
+    for (void *at = json_object_iter(former); at != nullptr; at = json_object_iter_next(former, at)) {
         const char *schedule = json_object_iter_key(at);
         json_t *job = json_object_iter_value(at);
         const struct config_error *cause = find_cause(&causes, schedule, job);
-        if (cause != NULL && !sync_is_placeholder(schedule) &&
+        if (cause != nullptr && !sync_is_placeholder(schedule) &&
             json_object_set_new(job, "problem", json_string_nocheck(cause->problem)) == 0) {
             (void)json_object_set(kept, schedule, job);
         }
@@ -111,7 +111,7 @@ void file_errors_describe(const struct config *config, char text[CONFIG_WHY_BYTE
 
 static bool is_prefix_unlisted(const struct config *config, const char *prefix)
 {
-    if (prefix == NULL) {
+    if (prefix == nullptr) {
         return false;
     }
     for (int i = 0; i < config->job_count; i++) {
@@ -125,12 +125,12 @@ static bool is_prefix_unlisted(const struct config *config, const char *prefix)
 const char *file_errors_unlisted_prefix(const struct config *config)
 {
     if (config->error_count == 0) { /* the rejected file can then only be the main configuration file */
-        return is_prefix_unlisted(config, config->prefix) ? config->prefix : NULL;
+        return is_prefix_unlisted(config, config->prefix) ? config->prefix : nullptr;
     }
     for (int i = 0; i < config->error_count; i++) {
         if (is_prefix_unlisted(config, config->errors[i].prefix)) {
             return config->errors[i].prefix;
         }
     }
-    return NULL;
+    return nullptr;
 }

@@ -17,34 +17,34 @@ struct sentence {
     const char *after;
 };
 
-static const struct part nothing[] = {{NULL, NULL, SHOW_TEXT, NULL}};
-static const struct part minimum[] = {{"", "minimum_ms", SHOW_DURATION, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
-static const struct part maximum[] = {{"", "maximum_ms", SHOW_DURATION, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
-static const struct part remaining[] = {{"", "remaining_ms", SHOW_TIME, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part nothing[] = {{nullptr, nullptr, SHOW_TEXT, nullptr}};
+static const struct part minimum[] = {{"", "minimum_ms", SHOW_DURATION, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
+static const struct part maximum[] = {{"", "maximum_ms", SHOW_DURATION, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
+static const struct part remaining[] = {{"", "remaining_ms", SHOW_TIME, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part freeze[] = {{"", "scope", SHOW_TEXT, " is frozen"},
                                      {"by ", "actor", SHOW_TEXT, ""},
                                      {"for another ", "remaining_ms", SHOW_TIME, ""},
                                      {"because: ", "reason", SHOW_TEXT, ""},
-                                     {NULL, NULL, SHOW_TEXT, NULL}};
+                                     {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part drain[] = {
-    {"by ", "actor", SHOW_TEXT, ""}, {"because: ", "reason", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
-static const struct part group[] = {{"", "group", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+    {"by ", "actor", SHOW_TEXT, ""}, {"because: ", "reason", SHOW_TEXT, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
+static const struct part group[] = {{"", "group", SHOW_TEXT, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
 
 static const struct sentence sentences[] = {
-    {"ttl_too_short", NULL, "the TTL must cover the estimate and its margin: give --ttl ", minimum, " or more"},
-    {"ttl_too_long", NULL, "the TTL exceeds the policy's maximum: give --ttl ", maximum, " or less"},
+    {"ttl_too_short", nullptr, "the TTL must cover the estimate and its margin: give --ttl ", minimum, " or more"},
+    {"ttl_too_long", nullptr, "the TTL exceeds the policy's maximum: give --ttl ", maximum, " or less"},
     {"invalid_field", "ttl_ms", "the TTL is invalid, or missing for a job without an estimate: give --ttl DUR", nothing,
      ", up to 7d"},
     {"invalid_field", "outcome", "a valid outcome is required: --outcome succeeded, failed, abandoned or ended",
      nothing, ""},
-    {"no_timetable", NULL,
+    {"no_timetable", nullptr,
      "the job has no timetable: an agent, baton run --cron or baton schedule set --cron declares one", nothing, ""},
-    {"frozen", NULL, "", freeze, "; baton unfreeze ends the pause"},
-    {"drained", NULL, "this host is drained ", drain, "; baton undrain ends the drain"},
-    {"host_is_up", NULL, "the host is up: stop its agent first, or use baton drain to keep jobs off it", nothing,
+    {"frozen", nullptr, "", freeze, "; baton unfreeze ends the pause"},
+    {"drained", nullptr, "this host is drained ", drain, "; baton undrain ends the drain"},
+    {"host_is_up", nullptr, "the host is up: stop its agent first, or use baton drain to keep jobs off it", nothing,
      ". An agent that has died counts as up for 30s"},
-    {"cooling_down", NULL, "the job is in its cool-down: try again in ", remaining, ", or give --wait DUR"},
-    {"group_full", NULL, "other jobs hold all slots of group ", group, ": try again later, or give --wait DUR"},
+    {"cooling_down", nullptr, "the job is in its cool-down: try again in ", remaining, ", or give --wait DUR"},
+    {"group_full", nullptr, "other jobs hold all slots of group ", group, ": try again later, or give --wait DUR"},
 };
 
 /* The HTTP requests and headers that the service's error messages recommend, each with its equivalent on the command
@@ -69,7 +69,7 @@ static const struct {
 
 void explain_detail(const char *detail, char *text, size_t size)
 {
-    enum { EQUIVALENTS = sizeof equivalents / sizeof equivalents[0] };
+    enum { EQUIVALENTS = _Countof(equivalents) };
     text[0] = 0;
     for (size_t len = 0; *detail != 0 && len < size;) {
         size_t i = 0;
@@ -99,11 +99,11 @@ void explain(const struct baton_result *result, const json_t *problem, char *tex
     /* A refusal with `blocked_by` keeps the service's message, because its code is too general. For example, `frozen`
      * is the code for an operator's pause, but also for a halt, in which one host's failure keeps other hosts from
      * starting. */
-    bool has_own_detail = json_object_get(problem, "blocked_by") != NULL;
-    for (size_t i = 0; problem != NULL && !has_own_detail && i < sizeof sentences / sizeof sentences[0]; i++) {
+    bool has_own_detail = json_object_get(problem, "blocked_by") != nullptr;
+    for (size_t i = 0; problem != nullptr && !has_own_detail && i < _Countof(sentences); i++) {
         const struct sentence *sentence = &sentences[i];
         if (strcmp(sentence->code, code) != 0 ||
-            (sentence->field != NULL && (field == NULL || strcmp(sentence->field, field) != 0))) {
+            (sentence->field != nullptr && (field == nullptr || strcmp(sentence->field, field) != 0))) {
             continue;
         }
         char middle[2048];

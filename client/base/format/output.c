@@ -15,7 +15,7 @@ enum { WIDTH_DEFAULT = 80 };
 static bool is_set(const char *variable)
 {
     const char *value = getenv(variable);
-    return value != NULL && value[0] != 0;
+    return value != nullptr && value[0] != 0;
 }
 
 void output_init(struct output *output, FILE *file)
@@ -25,18 +25,18 @@ void output_init(struct output *output, FILE *file)
         return;
     }
     const char *term = getenv("TERM");
-    output->has_colour = !is_set("NO_COLOR") && term != NULL && strcmp(term, "dumb") != 0;
+    output->has_colour = !is_set("NO_COLOR") && term != nullptr && strcmp(term, "dumb") != 0;
     output->width = text_terminal_width(file);
 }
 
 char *output_json_text(const struct output *output, const json_t *value)
 {
     char *text = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY);
-    if (text != NULL && output->is_terminal && !text_is_plain(text)) {
+    if (text != nullptr && output->is_terminal && !text_is_plain(text)) {
         free(text);
         text = json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII);
     }
-    if (text == NULL) {
+    if (text == nullptr) {
         abort(); /* out of memory, since a parsed value can always be encoded */
     }
     return text;
@@ -51,7 +51,7 @@ void output_json(const struct output *output, const json_t *value)
 
 void output_json_member(const struct output *output, const char *key, const json_t *value)
 {
-    char *text = output_json_text(output, value != NULL ? value : json_null());
+    char *text = output_json_text(output, value != nullptr ? value : json_null());
     (void)fprintf(output->file, "\"%s\":%s,", key, text);
     free(text);
 }

@@ -6,7 +6,7 @@ void phrase(const struct output *output, const struct part *parts, const json_t 
 {
     size_t len = 0;
     text[0] = 0;
-    for (; parts->key != NULL; parts++) {
+    for (; parts->key != nullptr; parts++) {
         char value[2048];
         const struct show_field field = {.key = parts->key, .kind = parts->kind};
         (void)show_value(output, &field, object, value, sizeof value);

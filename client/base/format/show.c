@@ -62,7 +62,7 @@ static enum table_colour outcome_colour(const char *outcome)
                    {"revoked", TABLE_NOTABLE}, {"ok", TABLE_GOOD},         {"degraded", TABLE_NOTABLE},
                    {"unavailable", TABLE_BAD}, {"unreachable", TABLE_BAD}, {"missed", TABLE_BAD},
                    {"up", TABLE_GOOD},         {"down", TABLE_BAD}};
-    for (size_t i = 0; i < sizeof colours / sizeof colours[0]; i++) {
+    for (size_t i = 0; i < _Countof(colours); i++) {
         if (strcmp(outcome, colours[i].outcome) == 0) {
             return colours[i].colour;
         }
@@ -106,7 +106,7 @@ bool show_was_left_to_expire(const json_t *run)
 bool show_lacks_result(const json_t *object)
 {
     const char *late = json_string_value(json_object_get(object, "late_outcome"));
-    const char *outcome = late != NULL ? late : json_string_value(json_object_get(object, "outcome"));
+    const char *outcome = late != nullptr ? late : json_string_value(json_object_get(object, "outcome"));
     return json_is_true(json_object_get(object, "released")) ||
            (text_is_same(outcome, "ended") && !show_was_left_to_expire(object));
 }
@@ -196,7 +196,7 @@ struct table *show_table(const struct output *output, const struct show_field *f
 {
     struct table_column columns[TABLE_COLUMNS_MAX];
     int n = 0;
-    for (; fields[n].title != NULL; n++) {
+    for (; fields[n].title != nullptr; n++) {
         enum show_kind kind = fields[n].kind;
         bool right = kind == SHOW_NUMBER || kind == SHOW_DURATION || kind == SHOW_TIME || kind == SHOW_RUNTIME;
         columns[n] =
@@ -208,7 +208,7 @@ struct table *show_table(const struct output *output, const struct show_field *f
 void show_row(struct table *table, const struct output *output, const struct show_field *fields, const json_t *object)
 {
     char text[VALUE_BYTES];
-    for (; fields->title != NULL; fields++) {
+    for (; fields->title != nullptr; fields++) {
         enum table_colour colour = show_value(output, fields, object, text, sizeof text);
         table_cell(table, colour, text);
     }
@@ -224,8 +224,8 @@ void show_record_lines(struct table *table, const struct output *output, const s
                        const json_t *object)
 {
     char text[VALUE_BYTES];
-    for (; fields->title != NULL; fields++) {
-        if (json_object_get(object, fields->key) == NULL) {
+    for (; fields->title != nullptr; fields++) {
+        if (json_object_get(object, fields->key) == nullptr) {
             continue;
         }
         enum table_colour colour = show_value(output, fields, object, text, sizeof text);

@@ -6,7 +6,7 @@ void spool_open(struct spool *spool, const struct output *real)
 {
     *spool = (struct spool){.output = *real};
     spool->output.file = open_memstream(&spool->text, &spool->len);
-    if (spool->output.file == NULL) {
+    if (spool->output.file == nullptr) {
         abort();
     }
 }

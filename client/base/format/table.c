@@ -32,13 +32,13 @@ static const char NOTHING[] = "-";
 struct table *table_open(const struct output *output, const struct table_column *columns, int n)
 {
     struct table *table = calloc(1, sizeof *table);
-    if (table == NULL || n > TABLE_COLUMNS_MAX) {
+    if (table == nullptr || n > TABLE_COLUMNS_MAX) {
         abort();
     }
     *table = (struct table){.output = output, .n = n, .piped = n, .folded = n};
     for (int i = 0; i < n; i++) {
         table->columns[i] = columns[i];
-        table->widths[i] = columns[i].title != NULL ? text_width(columns[i].title) : 0;
+        table->widths[i] = columns[i].title != nullptr ? text_width(columns[i].title) : 0;
     }
     return table;
 }
@@ -48,7 +48,7 @@ static void keep(struct table *table, struct cell cell)
     if (table->count == table->room) {
         table->room = table->room == 0 ? 64 : table->room * 2;
         table->cells = reallocarray(table->cells, table->room, sizeof *table->cells);
-        if (table->cells == NULL) {
+        if (table->cells == nullptr) {
             abort();
         }
     }
@@ -60,7 +60,7 @@ static void keep(struct table *table, struct cell cell)
 
 void table_cell(struct table *table, enum table_colour colour, const char *text)
 {
-    char *escaped = text_escape(text == NULL || text[0] == 0 ? NOTHING : text);
+    char *escaped = text_escape(text == nullptr || text[0] == 0 ? NOTHING : text);
     table->is_filled[table->at] |= strcmp(escaped, NOTHING) != 0;
     if (table->output->is_terminal) {
         keep(table, (struct cell){escaped, colour});
@@ -81,7 +81,7 @@ void table_shorten_row(struct table *table, int columns)
 
 static bool has_titles(const struct table *table)
 {
-    return table->columns[0].title != NULL;
+    return table->columns[0].title != nullptr;
 }
 
 /* Whether a column is printed in the rows themselves, rather than folded onto extra lines (see table.h) or left out. In

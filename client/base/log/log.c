@@ -15,7 +15,7 @@ static const char *const level_names[] = {"error", "warning", "info", "debug"};
 
 static void add_field(struct log_line *line, const char *name, const char *value)
 {
-    bool is_marked = value != NULL && value[0] == NUMBER_MARK && value[1] != 0;
+    bool is_marked = value != nullptr && value[0] == NUMBER_MARK && value[1] != 0;
     if (is_marked && value[1 + strspn(value + 1, "-0123456789")] == 0) {
         log_line_add_literal(line, name, value + 1);
     } else {
@@ -31,21 +31,21 @@ void log_event(struct log *log, enum log_level level, const char *message, ...)
     struct log_line line;
     log_line_begin(&line, log->is_json, level_names[level]);
     log_line_add(&line, "msg", message);
-    const char *schedule = NULL;
+    const char *schedule = nullptr;
     bool has_source = false;
     va_list fields;
     va_start(fields, message);
-    for (const char *name; (name = va_arg(fields, const char *)) != NULL;) {
+    for (const char *name; (name = va_arg(fields, const char *)) != nullptr;) {
         const char *value = va_arg(fields, const char *);
         add_field(&line, name, value);
         schedule = strcmp(name, "schedule") == 0 ? value : schedule;
         has_source = has_source || strcmp(name, "source") == 0;
     }
     va_end(fields);
-    if (schedule != NULL && !has_source && log->describe != NULL) {
+    if (schedule != nullptr && !has_source && log->describe != nullptr) {
         log->describe(log->context, schedule, &line);
     }
-    add_field(&line, "lines_dropped", log->dropped > 0 ? LOG_NUMBER(log->dropped) : NULL);
+    add_field(&line, "lines_dropped", log->dropped > 0 ? LOG_NUMBER(log->dropped) : nullptr);
     log_line_end(&line);
     log->dropped = log_queue_add(line.text, line.len) ? 0 : log->dropped + 1;
 }
@@ -60,7 +60,7 @@ void log_complaint(void *context, const char *level, const char *text)
 {
     enum log_level parsed = LOG_ERROR;
     (void)log_level_parse(level, &parsed);
-    log_event(context, parsed, text, NULL);
+    log_event(context, parsed, text, nullptr);
 }
 
 void log_flush(void)

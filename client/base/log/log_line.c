@@ -104,7 +104,7 @@ size_t log_line_add_bytes(struct log_line *line, const char *name, const char *v
 
 void log_line_add(struct log_line *line, const char *name, const char *value)
 {
-    if (value != NULL) {
+    if (value != nullptr) {
         (void)log_line_add_bytes(line, name, value, strlen(value), 0);
     }
 }

@@ -24,7 +24,7 @@ static char lines[LOG_QUEUE_BYTES];
 
 void log_write_all(int fd, const char *bytes, size_t len, bool (*is_cancelled)(void *context), void *context)
 {
-    for (bool is_full = false; len > 0 && (is_cancelled == NULL || !is_cancelled(context));) {
+    for (bool is_full = false; len > 0 && (is_cancelled == nullptr || !is_cancelled(context));) {
         if (is_full) {
             is_full = poll(&(struct pollfd){.fd = fd, .events = POLLOUT}, 1, -1) < 0 && errno == EINTR;
             continue;
@@ -45,12 +45,12 @@ static void write_lines(size_t len)
 {
     for (size_t at = 0, step; at < len; at += step) {
         const char *end = memchr(lines + at, '\n', len - at);
-        step = end != NULL ? (size_t)(end + 1 - (lines + at)) : len - at;
-        log_write_all(STDERR_FILENO, lines + at, step, NULL, NULL);
+        step = end != nullptr ? (size_t)(end + 1 - (lines + at)) : len - at;
+        log_write_all(STDERR_FILENO, lines + at, step, nullptr, nullptr);
     }
 }
 
-static _Noreturn void *writer_run(void *context)
+[[noreturn]] static void *writer_run(void *context)
 {
     (void)context;
     (void)pthread_mutex_lock(&queue.mutex);
@@ -82,7 +82,7 @@ bool log_queue_add(const char *line, size_t len)
     }
     pthread_t writer;
     (void)pthread_mutex_lock(&queue.mutex);
-    if (!queue.has_writer && client_start_thread(&writer, writer_run, NULL)) {
+    if (!queue.has_writer && client_start_thread(&writer, writer_run, nullptr)) {
         (void)pthread_detach(writer);
         queue.has_writer = true;
     }
@@ -104,7 +104,7 @@ void log_queue_flush(int patience_ms)
     uint64_t until_ns = queue.write_began_ns + (uint64_t)patience_ms * NS_PER_MS;
     while (queue.len > 0 && deadline_now_ns() < until_ns) {
         (void)pthread_mutex_unlock(&queue.mutex);
-        (void)poll(NULL, 0, 1);
+        (void)poll(nullptr, 0, 1);
         (void)pthread_mutex_lock(&queue.mutex);
     }
     (void)pthread_mutex_unlock(&queue.mutex);

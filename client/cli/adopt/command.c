@@ -23,7 +23,7 @@ static void inventory_read(struct inventory *inventory)
 {
     inventory->sources = sources_read();
     inventory->files = moved_read();
-    for (struct source *source = inventory->sources; source != NULL; source = source->next) {
+    for (struct source *source = inventory->sources; source != nullptr; source = source->next) {
         rules_apply(&inventory->cron, source);
         moved_pair(inventory->files, source);
     }
@@ -38,7 +38,7 @@ static void inventory_close(struct inventory *inventory)
 static void describe_cron(const struct daemon *cron)
 {
     char text[sizeof cron->path + 256];
-    if (cron->doubt != NULL) {
+    if (cron->doubt != nullptr) {
         return;
     }
     (void)snprintf(text, sizeof text, "this host has %s, with PATH=%s and the time zone %s",
@@ -56,7 +56,7 @@ static void describe_cron(const struct daemon *cron)
 static void choose(const struct source *source, struct source_line *line)
 {
     line->is_chosen = true;
-    if (line->file != NULL && line->file->context != 0) {
+    if (line->file != nullptr && line->file->context != 0) {
         line->file->is_retired = line->file->context != source_hash_context(source, line->job);
     }
 }
@@ -65,25 +65,25 @@ static bool choose_named(struct source *sources, const char *name, bool is_force
 {
     const char *colon = strrchr(name, ':');
     uint64_t number = 0;
-    bool has_number = colon != NULL && options_parse_number(colon + 1, &number);
+    bool has_number = colon != nullptr && options_parse_number(colon + 1, &number);
     char *path = system_require(strndup(name, has_number ? (size_t)(colon - name) : strlen(name)));
     struct stat file;
-    struct source *source = NULL;
-    for (struct source *other = stat(path, &file) == 0 ? sources : NULL; other != NULL; other = other->next) {
+    struct source *source = nullptr;
+    for (struct source *other = stat(path, &file) == 0 ? sources : nullptr; other != nullptr; other = other->next) {
         if (other->status.st_dev == file.st_dev && other->status.st_ino == file.st_ino &&
-            (source == NULL || strcmp(other->path, path) == 0)) {
+            (source == nullptr || strcmp(other->path, path) == 0)) {
             source = other;
         }
     }
     free(path);
     struct obstacle obstacle = {.why = "no such job"};
     bool has_chosen = false;
-    for (int i = 0; source != NULL && i < source->line_count; i++) {
+    for (int i = 0; source != nullptr && i < source->line_count; i++) {
         struct source_line *line = &source->lines[i];
         if (!line->is_entry || (has_number && number != (uint64_t)i + 1)) {
             continue;
         }
-        if (rules_reason_to_stay(line, is_forced && has_number) == NULL) {
+        if (rules_reason_to_stay(line, is_forced && has_number) == nullptr) {
             choose(source, line);
             has_chosen = true;
         } else {
@@ -101,12 +101,12 @@ static bool choose_named(struct source *sources, const char *name, bool is_force
 static bool choose_on_terminal(struct source *sources)
 {
     bool has_chosen = false;
-    char *answer = NULL;
+    char *answer = nullptr;
     size_t size = 0;
-    for (struct source *source = sources; source != NULL; source = source->next) {
+    for (struct source *source = sources; source != nullptr; source = source->next) {
         for (struct source_line *line = source->lines; line < source->lines + source->line_count; line++) {
-            if (!feof(stdin) && line->is_entry && !line->is_moved && rules_reason_to_stay(line, false) == NULL) {
-                plan_print_line(source, line, "share", NULL);
+            if (!feof(stdin) && line->is_entry && !line->is_moved && rules_reason_to_stay(line, false) == nullptr) {
+                plan_print_line(source, line, "share", nullptr);
                 printf("Run this line on only one of the hosts? [y/N] ");
                 (void)fflush(stdout);
                 if (getline(&answer, &size, stdin) > 0 &&
@@ -129,7 +129,7 @@ static bool choose_edited(struct moved_file *files, const struct source *source)
     bool is_valid = true;
     for (int i = 0; i < source->line_count; i++) {
         const struct source_line *line = &source->lines[i];
-        if (moved_is_edited(files, source, line) && rules_reason_to_stay(line, true) != NULL) {
+        if (moved_is_edited(files, source, line) && rules_reason_to_stay(line, true) != nullptr) {
             command_complain("can't move %s:%d (%s): correct or delete it, then repeat --sync", source->path, i + 1,
                              line->obstacle.why);
             is_valid = false;
@@ -138,11 +138,11 @@ static bool choose_edited(struct moved_file *files, const struct source *source)
     for (int i = 0; is_valid && i < source->line_count; i++) {
         struct source_line *line = &source->lines[i];
         line->is_chosen = moved_is_edited(files, source, line);
-        if (line->is_chosen && line->obstacle.why != NULL) {
+        if (line->is_chosen && line->obstacle.why != nullptr) {
             command_complain("warning: check %s:%d (%s)", source->path, i + 1, line->obstacle.why);
         }
     }
-    for (struct moved_file *file = files; !is_valid && file != NULL; file = file->next) {
+    for (struct moved_file *file = files; !is_valid && file != nullptr; file = file->next) {
         file->is_retired = file->is_retired && !text_is_same(file->origin, source->path);
     }
     return is_valid;
@@ -160,16 +160,16 @@ static void print_result(struct inventory *inventory)
 static int synchronize(struct inventory *inventory)
 {
     int code = EXIT_DONE;
-    for (struct moved_file *file = inventory->files; file != NULL; file = file->next) {
+    for (struct moved_file *file = inventory->files; file != nullptr; file = file->next) {
         file->is_retired = file->state != MOVED_CURRENT;
     }
-    for (const struct source *source = inventory->sources; source != NULL; source = source->next) {
+    for (const struct source *source = inventory->sources; source != nullptr; source = source->next) {
         code = choose_edited(inventory->files, source) ? code : EXIT_REFUSED;
     }
-    if (!handover_apply(inventory, NULL)) {
+    if (!handover_apply(inventory, nullptr)) {
         return EXIT_REFUSED;
     }
-    for (const struct moved_file *file = inventory->files; file != NULL; file = file->next) {
+    for (const struct moved_file *file = inventory->files; file != nullptr; file = file->next) {
         if (file->is_retired) {
             command_complain("%s %s", file->state == MOVED_OUTDATED ? "replaced" : "removed", file->path);
         }
@@ -201,7 +201,7 @@ static int adopt(const struct adopt_options *given, struct inventory *inventory)
         command_log("info", "no line was chosen, so nothing was changed");
         return EXIT_DONE;
     }
-    if (!handover_apply(inventory, given->no_unit ? NULL : &given->service)) {
+    if (!handover_apply(inventory, given->no_unit ? nullptr : &given->service)) {
         return EXIT_REFUSED;
     }
     print_result(inventory);
@@ -229,7 +229,7 @@ static const char *usage_fault(const struct adopt_options *given)
         return "systemd is not running: create " ADOPT_DIRECTORY ", start `baton agent --crontab " ADOPT_DIRECTORY
                " --system` as root, then add --no-unit";
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Takes the lock that keeps other `baton adopt` processes from changing files. Returns the descriptor that holds the
@@ -252,11 +252,11 @@ int command_adopt(int argc, char **argv)
 {
     struct adopt_options given = {0};
     const struct option_entry options[] = {
-        {"apply", 0, NULL, "move the named lines; without names, ask for each", .flag = &given.apply},
-        {"sync", 0, NULL, "make the agent follow later edits of moved lines", .flag = &given.sync},
-        {"undo", 0, NULL, "return all moved lines to cron", .flag = &given.undo},
-        {"force", 0, NULL, "move a FILE:LINE that looks host-local, or may\nbehave differently", .flag = &given.force},
-        {"no-unit", 0, NULL, "set up no systemd unit: your own agent is running", .flag = &given.no_unit},
+        {"apply", 0, nullptr, "move the named lines; without names, ask for each", .flag = &given.apply},
+        {"sync", 0, nullptr, "make the agent follow later edits of moved lines", .flag = &given.sync},
+        {"undo", 0, nullptr, "return all moved lines to cron", .flag = &given.undo},
+        {"force", 0, nullptr, "move a FILE:LINE that looks host-local, or may\nbehave differently", .flag = &given.force},
+        {"no-unit", 0, nullptr, "set up no systemd unit: your own agent is running", .flag = &given.no_unit},
         {0},
     };
     const struct usage usage = {
@@ -275,7 +275,7 @@ int command_adopt(int argc, char **argv)
         return code;
     }
     const char *fault = usage_fault(&given);
-    if (fault != NULL) {
+    if (fault != nullptr) {
         command_complain("%s", fault);
         return EXIT_USAGE;
     }
@@ -283,7 +283,7 @@ int command_adopt(int argc, char **argv)
     if ((given.apply || given.sync || given.undo) && (lock = adopt_lock()) < 0) {
         return EXIT_REFUSED;
     }
-    (void)setvbuf(stdout, NULL, _IOLBF, 0); /* keeps the plan on stdout in order with the messages on stderr */
+    (void)setvbuf(stdout, nullptr, _IOLBF, 0); /* keeps the plan on stdout in order with the messages on stderr */
     struct inventory inventory;
     daemon_find(&inventory.cron);
     inventory_read(&inventory);

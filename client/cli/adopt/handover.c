@@ -29,7 +29,7 @@ enum { GIVE_UP_SECOND = 53, RECEIPT_S = 30, AGENT_START_S = 5, POLLS_PER_S = 10 
 static void await_mid_minute(void)
 {
     bool has_told = false;
-    for (time_t second; (second = time(NULL) % 60) < FIRST_SECOND || second > LAST_SECOND; has_told = true) {
+    for (time_t second; (second = time(nullptr) % 60) < FIRST_SECOND || second > LAST_SECOND; has_told = true) {
         if (!has_told) {
             command_log("info", "waiting until the jobs of the full minute have started");
         }
@@ -44,7 +44,7 @@ static void block_signals(void)
     sigset_t signals;
     (void)sigfillset(&signals);
     (void)sigdelset(&signals, SIGCHLD);
-    (void)sigprocmask(SIG_BLOCK, &signals, NULL);
+    (void)sigprocmask(SIG_BLOCK, &signals, nullptr);
 }
 
 static bool make_directory(const char *path, mode_t mode)
@@ -55,16 +55,16 @@ static bool make_directory(const char *path, mode_t mode)
 static bool back_up(const char *name, const char *text)
 {
     char path[PATH_MAX];
-    (void)snprintf(path, sizeof path, ADOPT_BACKUPS "/%s.%lld.%d", name, (long long)time(NULL), (int)getpid());
+    (void)snprintf(path, sizeof path, ADOPT_BACKUPS "/%s.%lld.%d", name, (long long)time(nullptr), (int)getpid());
     return make_directory("/var/backups", 0755) && make_directory(ADOPT_BACKUPS, 0700) &&
-           system_write(path, text, NULL);
+           system_write(path, text, nullptr);
 }
 
 static bool is_unchanged(const struct source *source)
 {
     struct stat status;
     char *text = system_read(source->path, &status);
-    bool is_same = text != NULL && strcmp(text, source->text) == 0;
+    bool is_same = text != nullptr && strcmp(text, source->text) == 0;
     free(text);
     if (!is_same) {
         command_complain("%s was edited meanwhile: run the command again", source->path);
@@ -99,7 +99,7 @@ typedef bool line_step(const struct inventory *inventory, const struct source *s
 static bool for_chosen(const struct inventory *inventory, line_step *step)
 {
     bool is_done = true;
-    for (const struct source *source = inventory->sources; source != NULL; source = source->next) {
+    for (const struct source *source = inventory->sources; source != nullptr; source = source->next) {
         for (int i = 0; is_done && i < source->line_count; i++) {
             is_done = !source->lines[i].is_chosen || step(inventory, source, &source->lines[i]);
         }
@@ -111,7 +111,7 @@ static bool for_chosen(const struct inventory *inventory, line_step *step)
  * removal (`is_retired`), because the operator may have edited it. */
 static bool needs_file(const struct source_line *line)
 {
-    return line->file == NULL || line->file->is_retired;
+    return line->file == nullptr || line->file->is_retired;
 }
 
 static bool stage_line(const struct inventory *inventory, const struct source *source, const struct source_line *line)
@@ -119,7 +119,7 @@ static bool stage_line(const struct inventory *inventory, const struct source *s
     char staged[JOB_PATH_BYTES];
     job_path(STAGE, source, line->job, staged);
     char *text = moved_render(&inventory->cron, source, line->job);
-    bool is_written = !needs_file(line) || system_write(staged, text, NULL);
+    bool is_written = !needs_file(line) || system_write(staged, text, nullptr);
     free(text);
     return is_written;
 }
@@ -157,7 +157,7 @@ static bool has_receipt(const struct inventory *inventory, const struct source *
 
 static bool has_chosen(const struct inventory *inventory, bool is_moved)
 {
-    for (const struct source *source = inventory->sources; source != NULL; source = source->next) {
+    for (const struct source *source = inventory->sources; source != nullptr; source = source->next) {
         for (int i = 0; i < source->line_count; i++) {
             if (source->lines[i].is_chosen && source->lines[i].is_moved == is_moved) {
                 return true;
@@ -172,7 +172,7 @@ static bool has_chosen(const struct inventory *inventory, bool is_moved)
 static void remove_stage(void)
 {
     glob_t paths = {0};
-    (void)glob(STAGE "/*", 0, NULL, &paths);
+    (void)glob(STAGE "/*", 0, nullptr, &paths);
     for (size_t i = 0; i < paths.gl_pathc; i++) {
         (void)unlink(paths.gl_pathv[i]);
     }
@@ -185,14 +185,14 @@ static bool check_stage(const struct common *service)
     static const char staged[] = STAGE;
     const char *prefix = getenv("BATON_PREFIX");
     char setting[PATH_MAX];
-    (void)snprintf(setting, sizeof setting, "--set=prefix=%s", prefix != NULL ? prefix : "");
+    (void)snprintf(setting, sizeof setting, "--set=prefix=%s", prefix != nullptr ? prefix : "");
     const char *argv[UNIT_ARGUMENTS_MAX] = {"agent",    "--crontab", staged,
-                                            "--system", "--check",   prefix != NULL && prefix[0] != 0 ? setting : NULL};
+                                            "--system", "--check",   prefix != nullptr && prefix[0] != 0 ? setting : nullptr};
     FILE *listing = tmpfile();
-    if (listing == NULL) {
+    if (listing == nullptr) {
         return system_fail("create", "a file in /tmp");
     }
-    bool is_valid = unit_run_baton(argv, listing) == 0 && (service == NULL || unit_check_rights(service, listing));
+    bool is_valid = unit_run_baton(argv, listing) == 0 && (service == nullptr || unit_check_rights(service, listing));
     (void)fclose(listing);
     return is_valid;
 }
@@ -203,10 +203,10 @@ static bool stage(const struct inventory *inventory)
 {
     remove_stage();
     bool is_done = make_directory(STAGE, 0700);
-    for (const struct moved_file *file = inventory->files; is_done && file != NULL; file = file->next) {
+    for (const struct moved_file *file = inventory->files; is_done && file != nullptr; file = file->next) {
         char staged[JOB_PATH_BYTES];
         (void)snprintf(staged, sizeof staged, STAGE "/%s", basename(file->path));
-        is_done = file->is_retired || system_write(staged, file->text, NULL);
+        is_done = file->is_retired || system_write(staged, file->text, nullptr);
     }
     return is_done && for_chosen(inventory, stage_line);
 }
@@ -229,7 +229,7 @@ static bool await_own_agent(void)
 static bool await_receipts(const struct inventory *inventory, time_t deadline_s)
 {
     while (!for_chosen(inventory, has_receipt)) {
-        if (time(NULL) >= deadline_s) {
+        if (time(nullptr) >= deadline_s) {
             command_complain("no agent has taken the lines: see in its log whether it has reloaded " ADOPT_DIRECTORY
                              ", and whether the service has accepted their timetables");
             return false;
@@ -247,10 +247,10 @@ static bool retire(const struct moved_file *file)
 static bool retire_all(const struct inventory *inventory)
 {
     const struct moved_file *file = inventory->files;
-    while (file != NULL && (!file->is_retired || retire(file))) {
+    while (file != nullptr && (!file->is_retired || retire(file))) {
         file = file->next;
     }
-    return file == NULL;
+    return file == nullptr;
 }
 
 /* Removes the agent's files that are marked `is_retired`, moves the staged files into its directory, and waits until
@@ -262,7 +262,7 @@ static bool give_to_agent(const struct inventory *inventory)
         await_mid_minute();
     }
     block_signals();
-    time_t now_s = time(NULL);
+    time_t now_s = time(nullptr);
     time_t left_s = involves_cron ? GIVE_UP_SECOND - now_s % 60 : RECEIPT_S;
     bool is_done = retire_all(inventory) && for_chosen(inventory, activate_line);
     if (is_done) {
@@ -272,9 +272,9 @@ static bool give_to_agent(const struct inventory *inventory)
         return true;
     }
     (void)for_chosen(inventory, withdraw_line);
-    for (const struct moved_file *file = inventory->files; file != NULL; file = file->next) {
+    for (const struct moved_file *file = inventory->files; file != nullptr; file = file->next) {
         if (file->is_retired) {
-            (void)system_write(file->path, file->text, NULL);
+            (void)system_write(file->path, file->text, nullptr);
         }
     }
     (void)unit_reload();
@@ -286,7 +286,7 @@ static bool give_to_agent(const struct inventory *inventory)
 static bool take_from_cron(const struct inventory *inventory)
 {
     bool is_done = true;
-    for (const struct source *source = inventory->sources; source != NULL; source = source->next) {
+    for (const struct source *source = inventory->sources; source != nullptr; source = source->next) {
         if (rewrite(source, true)) {
             continue;
         }
@@ -306,8 +306,8 @@ bool handover_apply(const struct inventory *inventory, const struct common *serv
 {
     bool only_removes = !has_chosen(inventory, false) && !has_chosen(inventory, true);
     bool is_ready = only_removes || (make_directory("/etc/baton", 0755) && make_directory(ADOPT_DIRECTORY, 0700) &&
-                                     (service != NULL || await_own_agent()) && stage(inventory) &&
-                                     check_stage(service) && (service == NULL || unit_start(service)));
+                                     (service != nullptr || await_own_agent()) && stage(inventory) &&
+                                     check_stage(service) && (service == nullptr || unit_start(service)));
     bool is_given = is_ready && give_to_agent(inventory);
     remove_stage();
     if (!is_given) {
@@ -325,22 +325,22 @@ static bool give_back(const struct source *source)
 {
     bool is_done = rewrite(source, false);
     for (int i = 0; is_done && i < source->line_count; i++) {
-        is_done = source->lines[i].file == NULL || retire(source->lines[i].file);
+        is_done = source->lines[i].file == nullptr || retire(source->lines[i].file);
     }
     return is_done;
 }
 
 bool handover_undo(const struct inventory *inventory)
 {
-    if (inventory->files != NULL) {
+    if (inventory->files != nullptr) {
         await_mid_minute();
     }
     block_signals();
     bool is_done = true;
-    for (const struct source *source = inventory->sources; is_done && source != NULL; source = source->next) {
+    for (const struct source *source = inventory->sources; is_done && source != nullptr; source = source->next) {
         is_done = give_back(source);
     }
-    for (const struct moved_file *file = inventory->files; is_done && file != NULL; file = file->next) {
+    for (const struct moved_file *file = inventory->files; is_done && file != nullptr; file = file->next) {
         if (access(file->path, F_OK) == 0) {
             command_complain(
                 "warning: no line of cron matches %s: if you still need the job, copy it from " ADOPT_BACKUPS,
@@ -348,7 +348,7 @@ bool handover_undo(const struct inventory *inventory)
             is_done = retire(file);
         }
     }
-    if (is_done && inventory->files != NULL) {
+    if (is_done && inventory->files != nullptr) {
         command_say("Cron runs the lines again. The agent's files, with any edits, are in " ADOPT_BACKUPS ".");
         if (unit_reload()) {
             /* Give the agent time to withdraw the jobs' timetables from the service before it is stopped. Otherwise the

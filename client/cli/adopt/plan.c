@@ -24,7 +24,7 @@ static void print_row(const char *state, const char *path, int number, const cha
     print_plain(path);
     printf(":%d  ", number);
     print_plain(text);
-    if (remark != NULL) {
+    if (remark != nullptr) {
         printf("  (%s)", remark);
     }
 }
@@ -32,7 +32,7 @@ static void print_row(const char *state, const char *path, int number, const cha
 static void print_exit_code_warning(const struct source *source, const struct crontab_item *job)
 {
     const char *warning = exit_code_find_warning(job->command);
-    if (warning != NULL && source_setting(source, job, "success_codes") == NULL) {
+    if (warning != nullptr && source_setting(source, job, "success_codes") == nullptr) {
         printf("  (warning: under baton, %s)", warning);
     }
 }
@@ -42,9 +42,9 @@ static void print_exit_code_warning(const struct source *source, const struct cr
 static void print_week_step_warning(const struct source *source, const struct crontab_item *job)
 {
     const struct week_step_job step = {.expression = job->timetable,
-                                       .sets_either_day = source_setting(source, job, "either_day") != NULL,
+                                       .sets_either_day = source_setting(source, job, "either_day") != nullptr,
                                        .advice = "in the agent's file, write @every"};
-    bool is_replaced = source_setting(source, job, "every") != NULL || source_setting(source, job, "cron") != NULL;
+    bool is_replaced = source_setting(source, job, "every") != nullptr || source_setting(source, job, "cron") != nullptr;
     char warning[WEEK_STEP_WARNING_BYTES];
     if (!is_replaced && week_step_find_warning(&step, warning)) {
         printf("  (warning: %s)", warning);
@@ -54,7 +54,7 @@ static void print_week_step_warning(const struct source *source, const struct cr
 static bool follows_mistyped_settings(const struct source *source, const struct crontab_item *job)
 {
     for (const struct crontab_item *item = job;
-         item != NULL && item > source->crontab.items && item[-1].kind != CRONTAB_JOB; item--) {
+         item != nullptr && item > source->crontab.items && item[-1].kind != CRONTAB_JOB; item--) {
         if (item[-1].kind == CRONTAB_MISTYPED) {
             return true;
         }
@@ -64,14 +64,14 @@ static bool follows_mistyped_settings(const struct source *source, const struct 
 
 void plan_print_line(const struct source *source, const struct source_line *line, const char *state, const char *remark)
 {
-    if (remark == NULL && follows_mistyped_settings(source, line->job)) {
+    if (remark == nullptr && follows_mistyped_settings(source, line->job)) {
         remark = "warning: a comment above it is ignored: settings must follow \"# baton:\" or \"# baton defaults:\"";
     }
     print_row(state, source->path, (int)(line - source->lines) + 1, line->text, remark);
-    if (line->job != NULL && remark == NULL) {
+    if (line->job != nullptr && remark == nullptr) {
         print_exit_code_warning(source, line->job);
     }
-    if (line->job != NULL) { /* warn even if the line stays with cron, where the step is just as wrong */
+    if (line->job != nullptr) { /* warn even if the line stays with cron, where the step is just as wrong */
         print_week_step_warning(source, line->job);
     }
     (void)putchar('\n');
@@ -83,15 +83,15 @@ void plan_print_line(const struct source *source, const struct source_line *line
 static void print_moved(const struct moved_file *files, const struct source *source, const struct source_line *line)
 {
     bool is_root = geteuid() == 0;
-    if (line->file == NULL && moved_is_edited(files, source, line)) {
+    if (line->file == nullptr && moved_is_edited(files, source, line)) {
         plan_print_line(source, line, "lost",
                         "runs nowhere: the agent still has an older line: run baton adopt --sync");
-    } else if (is_root && line->file == NULL) {
+    } else if (is_root && line->file == nullptr) {
         plan_print_line(source, line, "lost",
                         "runs nowhere: the agent's file is missing; name it with --apply, or remove the mark");
     } else if (is_root && !receipt_has_file(line->file->path)) {
         plan_print_line(source, line, "lost", "runs nowhere: no agent has it; start the agent, or use --undo");
-    } else if (line->file != NULL && line->file->state == MOVED_OUTDATED) {
+    } else if (line->file != nullptr && line->file->state == MOVED_OUTDATED) {
         plan_print_line(source, line, "stale",
                         "the agent still has the old variables or settings: run baton adopt --sync");
     } else {
@@ -103,9 +103,9 @@ static void print_moved(const struct moved_file *files, const struct source *sou
  * `ADOPT_MARK`. A tool that manages the crontab may then fail to find its line, and append it again. */
 static bool repeats_moved_line(const struct source *source, const struct source_line *line)
 {
-    for (const struct source_line *other = source->lines; line->job != NULL && line->job->repeats > 0 && other < line;
+    for (const struct source_line *other = source->lines; line->job != nullptr && line->job->repeats > 0 && other < line;
          other++) {
-        if (other->is_moved && other->file != NULL && other->len == line->len &&
+        if (other->is_moved && other->file != nullptr && other->len == line->len &&
             memcmp(other->text, line->text, (size_t)line->len) == 0) {
             return true;
         }
@@ -116,11 +116,11 @@ static bool repeats_moved_line(const struct source *source, const struct source_
 static void print_entry(const struct source *source, const struct source_line *line, bool has_choice)
 {
     const char *reason = rules_reason_to_stay(line, line->is_chosen);
-    const char *remark = reason == NULL && repeats_moved_line(source, line)
+    const char *remark = reason == nullptr && repeats_moved_line(source, line)
                              ? "runs twice: the agent has the same line above; delete one unless that is meant"
                              : reason;
-    plan_print_line(source, line, reason != NULL || (has_choice && !line->is_chosen) ? "stays" : "share",
-                    line->file != NULL ? "runs twice: the agent has it too; name it with --apply, or leave it to "
+    plan_print_line(source, line, reason != nullptr || (has_choice && !line->is_chosen) ? "stays" : "share",
+                    line->file != nullptr ? "runs twice: the agent has it too; name it with --apply, or leave it to "
                                          "cron with baton adopt --sync"
                                        : remark);
 }
@@ -131,7 +131,7 @@ static void print_orphan(const struct moved_file *file)
     int job_number = 0;
     int number = 1;
     for (const char *at = file->text; *at != 0; at = strchrnul(at, '\n'), at += *at == '\n', number++) {
-        if (strchr("#\n", at[strspn(at, " \t")]) == NULL && !syntax_is_variable(at + strspn(at, " \t"))) {
+        if (strchr("#\n", at[strspn(at, " \t")]) == nullptr && !syntax_is_variable(at + strspn(at, " \t"))) {
             job = at;
             job_number = number;
         }
@@ -145,7 +145,7 @@ static void print_orphan(const struct moved_file *file)
 
 void plan_print(const struct inventory *inventory, bool has_choice)
 {
-    for (const struct source *source = inventory->sources; source != NULL; source = source->next) {
+    for (const struct source *source = inventory->sources; source != nullptr; source = source->next) {
         for (const struct source_line *line = source->lines; line < source->lines + source->line_count; line++) {
             if (line->is_entry && line->is_moved) {
                 print_moved(inventory->files, source, line);
@@ -154,7 +154,7 @@ void plan_print(const struct inventory *inventory, bool has_choice)
             }
         }
     }
-    for (const struct moved_file *file = inventory->files; file != NULL; file = file->next) {
+    for (const struct moved_file *file = inventory->files; file != nullptr; file = file->next) {
         if (file->state == MOVED_ORPHANED) {
             print_orphan(file);
         }

@@ -23,7 +23,7 @@ static void choose_client_file(void)
 {
     const char *named = getenv(CLIENT_FILE_VARIABLE);
     char path[PATH_MAX] = CLIENT_FILE_SYSTEM;
-    if ((named == NULL || named[0] == 0) && (access(path, F_OK) == 0 || client_file_find(path))) {
+    if ((named == nullptr || named[0] == 0) && (access(path, F_OK) == 0 || client_file_find(path))) {
         (void)setenv(CLIENT_FILE_VARIABLE, path, 1);
     }
 }
@@ -32,7 +32,7 @@ int unit_run_baton(const char *const arguments[UNIT_ARGUMENTS_MAX], FILE *output
 {
     const char *named = getenv(CLIENT_FILE_VARIABLE);
     char client_file[sizeof CLIENT_FILE_VARIABLE "=" + PATH_MAX];
-    (void)snprintf(client_file, sizeof client_file, CLIENT_FILE_VARIABLE "=%s", named != NULL ? named : "");
+    (void)snprintf(client_file, sizeof client_file, CLIENT_FILE_VARIABLE "=%s", named != nullptr ? named : "");
     const char *argv[1 + UNIT_ARGUMENTS_MAX + 1] = {"/proc/self/exe"};
     for (int i = 0; i < UNIT_ARGUMENTS_MAX; i++) {
         argv[1 + i] = arguments[i];
@@ -49,14 +49,14 @@ int unit_check_service(const struct common *service)
     (void)snprintf(timeout, sizeof timeout, "--timeout=%llums", (unsigned long long)service->timeout_ms);
     const char *argv[UNIT_ARGUMENTS_MAX] = {"list"};
     int count = 1;
-    for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
-        if (options[i][1] != NULL) {
+    for (size_t i = 0; i < _Countof(options); i++) {
+        if (options[i][1] != nullptr) {
             argv[count++] = options[i][0];
             argv[count++] = options[i][1];
         }
     }
-    argv[count] = service->timeout_ms != 0 ? timeout : NULL;
-    return unit_run_baton(argv, NULL);
+    argv[count] = service->timeout_ms != 0 ? timeout : nullptr;
+    return unit_run_baton(argv, nullptr);
 }
 
 /* Tests the permission by renewing each lock with a fencing token that was never granted. That changes nothing, but
@@ -77,7 +77,7 @@ bool unit_check_rights(const struct common *service, FILE *listing)
         struct baton_result result;
         (void)snprintf(path, sizeof path, "/locks/%s/renew", id);
         struct baton_call call = {.method = "POST", .path = path, .body = body, .may_repeat = true};
-        if (baton_call(client, &call, NULL, &result) != BATON_OK && result.http_status != 409) {
+        if (baton_call(client, &call, nullptr, &result) != BATON_OK && result.http_status != 409) {
             command_complain("the agent could not run %s: %s", id, result.text);
             is_allowed = false;
         }
@@ -89,7 +89,7 @@ bool unit_check_rights(const struct common *service, FILE *listing)
 
 static bool systemctl(const char *verb, const char *unit)
 {
-    if (system_run((const char *[]){"systemctl", "--quiet", verb, unit, NULL}) != 0) {
+    if (system_run((const char *[]){"systemctl", "--quiet", verb, unit, nullptr}) != 0) {
         command_complain("systemctl %s failed: see journalctl -u " ADOPT_UNIT, verb);
         return false;
     }
@@ -100,7 +100,7 @@ static bool systemctl(const char *verb, const char *unit)
  * nothing if `value` is NULL. */
 static void print_quoted(FILE *out, const char *before, const char *value, const char *after)
 {
-    if (value == NULL) {
+    if (value == nullptr) {
         return;
     }
     (void)fputs(before, out);
@@ -119,7 +119,7 @@ static void print_quoted(FILE *out, const char *before, const char *value, const
 static void print_path(FILE *out, const char *before, const char *path)
 {
     char directory[PATH_MAX];
-    if (path != NULL && path[0] != '/') {
+    if (path != nullptr && path[0] != '/') {
         print_quoted(out, before, getcwd(directory, sizeof directory), "/");
         before = "";
     }
@@ -129,7 +129,7 @@ static void print_path(FILE *out, const char *before, const char *path)
 static char *unit_render(const struct common *service)
 {
     char program[PATH_MAX];
-    char *text = NULL;
+    char *text = nullptr;
     size_t len;
     FILE *out = system_require(open_memstream(&text, &len));
     (void)fputs("# Written by baton adopt. Change it with: systemctl edit " ADOPT_UNIT "\n"
@@ -150,7 +150,7 @@ static char *unit_render(const struct common *service)
                 "KillMode=process\nKillSignal=SIGUSR1\nTimeoutStopSec=infinity\nDelegate=yes\n"
                 "Restart=on-failure\nRestartSec=5\n\n[Install]\nWantedBy=multi-user.target\n",
                 out);
-    return system_require(fclose(out) == 0 ? text : NULL);
+    return system_require(fclose(out) == 0 ? text : nullptr);
 }
 
 static bool await_agent(void)
@@ -180,10 +180,10 @@ bool unit_start(const struct common *service)
     struct stat status;
     char *old = system_read(UNIT_FILE, &status);
     char *text = unit_render(service);
-    bool is_new = old == NULL;
+    bool is_new = old == nullptr;
     bool is_same = !is_new && strcmp(old, text) == 0 && receipt_has_agent();
     bool is_started = system_write(UNIT_FILE, text, &(struct stat){.st_mode = 0644}) &&
-                      systemctl("daemon-reload", NULL) && systemctl("enable", ADOPT_UNIT) &&
+                      systemctl("daemon-reload", nullptr) && systemctl("enable", ADOPT_UNIT) &&
                       systemctl(is_same ? "start" : "restart", ADOPT_UNIT) && await_agent();
     free(old);
     free(text);
@@ -195,7 +195,7 @@ bool unit_start(const struct common *service)
 
 bool unit_reload(void)
 {
-    return system_has_systemd() && system_run((const char *[]){"systemctl", "is-active", ADOPT_UNIT, NULL}) == 0 &&
+    return system_has_systemd() && system_run((const char *[]){"systemctl", "is-active", ADOPT_UNIT, nullptr}) == 0 &&
            systemctl("reload", ADOPT_UNIT);
 }
 
@@ -203,5 +203,5 @@ bool unit_remove(void)
 {
     return access(UNIT_FILE, F_OK) != 0 || !system_has_systemd() ||
            (systemctl("stop", ADOPT_UNIT) && systemctl("disable", ADOPT_UNIT) &&
-            (unlink(UNIT_FILE) == 0 || system_fail("remove", UNIT_FILE)) && systemctl("daemon-reload", NULL));
+            (unlink(UNIT_FILE) == 0 || system_fail("remove", UNIT_FILE)) && systemctl("daemon-reload", nullptr));
 }

@@ -23,7 +23,7 @@ static void actor_default(char actor[ACTOR_BYTES])
     char host[128] = "";
     (void)gethostname(host, sizeof host - 1);
     const struct passwd *user = getpwuid(getuid());
-    if (user != NULL && user->pw_name[0] != 0) {
+    if (user != nullptr && user->pw_name[0] != 0) {
         (void)snprintf(actor, ACTOR_BYTES, "%.120s@%s", user->pw_name, host);
     } else {
         (void)snprintf(actor, ACTOR_BYTES, "uid%u@%s", (unsigned)getuid(), host);
@@ -36,14 +36,14 @@ void actor_send_with_calls(struct request *request)
     char actor[ACTOR_BYTES];
     /* Invalid characters in a given actor are replaced instead of rejected, so that no value of `BATON_ACTOR` makes the
      * command fail. */
-    if (request->actor != NULL) {
+    if (request->actor != nullptr) {
         (void)snprintf(actor, sizeof actor, "%s", request->actor);
         actor_clean(actor);
     } else {
         actor_default(actor);
     }
     request->headers[0] = request_path("Baton-Actor: ", actor, "");
-    request->headers[1] = request->reason != NULL ? request_path("Baton-Reason: ", request->reason, "") : NULL;
+    request->headers[1] = request->reason != nullptr ? request_path("Baton-Reason: ", request->reason, "") : nullptr;
     request->client->headers = (const char *const *)request->headers;
 }
 
@@ -51,28 +51,28 @@ json_t *actor_body(struct request *request, const char *actor, const char *reaso
 {
     char user[ACTOR_BYTES];
     actor_default(user);
-    json_t *body = json_pack("{s:s}", "actor", actor != NULL ? actor : user);
-    if (body == NULL || (reason != NULL && json_object_set_new(body, "reason", json_string(reason)) != 0)) {
+    json_t *body = json_pack("{s:s}", "actor", actor != nullptr ? actor : user);
+    if (body == nullptr || (reason != nullptr && json_object_set_new(body, "reason", json_string(reason)) != 0)) {
         command_complain("--actor and --reason must be UTF-8");
         request_fail(request, EXIT_USAGE);
         json_decref(body);
-        return NULL;
+        return nullptr;
     }
     return body;
 }
 
 bool reason_check(const char *reason, const char *command)
 {
-    if (reason == NULL) {
+    if (reason == nullptr) {
         command_complain("a reason is required: --reason \"…\" (see baton %s --help)", command);
     }
-    return reason != NULL;
+    return reason != nullptr;
 }
 
 void actor_warn_of_holder(const struct request *request, const char *command)
 {
     const char *holder = request->common.holder;
-    if (holder != NULL && holder != getenv("BATON_HOLDER")) {
+    if (holder != nullptr && holder != getenv("BATON_HOLDER")) {
         command_complain("warning: --holder only names this client, and the %s applies to all hosts: to keep jobs off "
                          "one, use baton drain %s",
                          command, holder);

@@ -21,11 +21,11 @@ enum baton_status health_ask(struct baton *client, json_t **answer, struct baton
     (void)baton_call(client, &call, answer, result);
     /* Keep only a health document, whose "status" is a string. An error response has a number there, the HTTP
      * status. */
-    if (json_string_value(json_object_get(*answer, "status")) == NULL) {
+    if (json_string_value(json_object_get(*answer, "status")) == nullptr) {
         json_decref(*answer);
-        *answer = NULL;
+        *answer = nullptr;
     }
-    if (result->status == BATON_OK && *answer == NULL) {
+    if (result->status == BATON_OK && *answer == nullptr) {
         *result = (struct baton_result){
             .status = BATON_UNAVAILABLE, .text = "the server isn't baton", .endpoint_error = "not_baton"};
     }
@@ -52,7 +52,7 @@ static void *probe_run(void *context)
 {
     struct health_probe *probe = context;
     (void)health_ask(probe->client, &probe->health, &probe->result);
-    return NULL;
+    return nullptr;
 }
 
 /* Fills in one probe, with its own client, for each configured endpoint, and counts the probes in `*n`. Returns false
@@ -66,11 +66,11 @@ static bool probes_open(struct request *request, struct health_probe *probes, in
         request_fail(request, EXIT_USAGE);
         return false;
     }
-    char *list = strdup(all.endpoints != NULL ? all.endpoints : default_endpoint);
-    char *rest = NULL;
+    char *list = strdup(all.endpoints != nullptr ? all.endpoints : default_endpoint);
+    char *rest = nullptr;
     int code = OPTIONS_GO_ON;
-    for (char *part = strtok_r(list, ", ", &rest); part != NULL && code == OPTIONS_GO_ON;
-         part = strtok_r(NULL, ", ", &rest)) {
+    for (char *part = strtok_r(list, ", ", &rest); part != nullptr && code == OPTIONS_GO_ON;
+         part = strtok_r(nullptr, ", ", &rest)) {
         if (*n == ENDPOINTS_MAX) {
             command_complain("there are more than %d endpoints: query fewer at once", ENDPOINTS_MAX);
             code = EXIT_USAGE;
@@ -103,14 +103,14 @@ static void probes_run(struct health_probe *probes, int n)
 {
     bool runs[ENDPOINTS_MAX];
     for (int i = 0; i < n; i++) {
-        runs[i] = pthread_create(&probes[i].thread, NULL, probe_run, &probes[i]) == 0;
+        runs[i] = pthread_create(&probes[i].thread, nullptr, probe_run, &probes[i]) == 0;
         if (!runs[i]) {
             (void)probe_run(&probes[i]);
         }
     }
     for (int i = 0; i < n; i++) {
         if (runs[i]) {
-            (void)pthread_join(probes[i].thread, NULL);
+            (void)pthread_join(probes[i].thread, nullptr);
         }
     }
 }
@@ -126,24 +126,24 @@ static json_int_t number_of(const json_t *object, const char *key)
  * highest term. A node's lag is the highest commit index of all responses minus the node's applied index. */
 static json_t *summary(const struct health_probe *probes, int n)
 {
-    const json_t *newest = NULL;
+    const json_t *newest = nullptr;
     json_int_t committed = 0;
     json_t *nodes = json_array();
     for (int i = 0; i < n; i++) {
         const json_t *health = probes[i].health;
         bool leads = json_is_string(json_object_get(health, "leader"));
-        bool is_newer = newest == NULL || number_of(health, "term") > number_of(newest, "term") ||
+        bool is_newer = newest == nullptr || number_of(health, "term") > number_of(newest, "term") ||
                         (number_of(health, "term") == number_of(newest, "term") && leads);
-        newest = health != NULL && is_newer ? health : newest;
+        newest = health != nullptr && is_newer ? health : newest;
         json_int_t own = number_of(health, "commit_index");
         committed = own > committed ? own : committed;
     }
     for (int i = 0; i < n; i++) {
         json_t *health = probes[i].health;
-        json_t *lag = health == NULL ? json_null() : json_integer(committed - number_of(health, "applied_index"));
+        json_t *lag = health == nullptr ? json_null() : json_integer(committed - number_of(health, "applied_index"));
         json_array_append_new(nodes,
                               json_pack("{s:s, s:o, s:O?, s:s?, s:s*}", "endpoint", probes[i].endpoint, "lag", lag,
-                                        "health", health, "error", health == NULL ? probes[i].result.text : NULL,
+                                        "health", health, "error", health == nullptr ? probes[i].result.text : nullptr,
                                         "endpoint_error", result_nonempty(probes[i].result.endpoint_error)));
     }
     return json_pack("{s:O?, s:O?, s:O?, s:o}", "leader", json_object_get(newest, "leader"), "term",
@@ -153,14 +153,14 @@ static json_t *summary(const struct health_probe *probes, int n)
 json_t *health_of_cluster(struct request *request, bool *can_serve)
 {
     struct health_probe probes[ENDPOINTS_MAX] = {0};
-    json_t *cluster = NULL;
+    json_t *cluster = nullptr;
     int n = 0;
     if (probes_open(request, probes, &n)) {
         probes_run(probes, n);
         cluster = summary(probes, n);
     }
     for (int i = 0; i < n; i++) {
-        if (can_serve != NULL && probes[i].result.status == BATON_OK) {
+        if (can_serve != nullptr && probes[i].result.status == BATON_OK) {
             *can_serve = true;
         }
         baton_close(probes[i].client);
@@ -179,7 +179,7 @@ static const json_t *find_member(const json_t *view, const char *node)
             return json_array_get(members, i);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool health_node_is_rebooting(struct baton *client, const char *node)

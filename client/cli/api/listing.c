@@ -37,17 +37,17 @@ static bool page_load(struct pages *pages)
 {
     char *path = request_query(request_path(pages->path, "", ""), "after", json_string_value(pages->after));
     json_decref(pages->page);
-    pages->page = request_fetch(pages->request, "GET", path, NULL);
+    pages->page = request_fetch(pages->request, "GET", path, nullptr);
     pages->at = 0;
-    return pages->page != NULL;
+    return pages->page != nullptr;
 }
 
 json_t *pages_peek(struct pages *pages)
 {
     while (!pages->is_done && pages->at == json_array_size(page_rows(pages))) {
-        pages->is_done = pages->request->code != 0 || (pages->page != NULL && !page_turn(pages)) || !page_load(pages);
+        pages->is_done = pages->request->code != 0 || (pages->page != nullptr && !page_turn(pages)) || !page_load(pages);
     }
-    return pages->is_done ? NULL : json_array_get(page_rows(pages), pages->at);
+    return pages->is_done ? nullptr : json_array_get(page_rows(pages), pages->at);
 }
 
 void pages_advance(struct pages *pages)
@@ -66,12 +66,12 @@ void pages_print_json(struct pages *pages, const char *before)
 {
     struct request *request = pages->request;
     const json_t *row = pages_peek(pages);
-    if (pages->page == NULL) {
+    if (pages->page == nullptr) {
         return;
     }
     (void)fprintf(request->output.file, "%s\"%s\":[", before, pages->key);
     request->has_begun = true;
-    for (const char *comma = ""; row != NULL; comma = ",") {
+    for (const char *comma = ""; row != nullptr; comma = ",") {
         char *text = output_json_text(&request->output, row);
         (void)fprintf(request->output.file, "%s%s", comma, text);
         free(text);
@@ -100,7 +100,7 @@ void listing_open(struct listing *listing, struct request *request, const struct
 static bool has_values(const struct output *output, const struct show_field *fields, const json_t *object)
 {
     char text[64] = "";
-    for (; fields->title != NULL && text[0] == 0; fields++) {
+    for (; fields->title != nullptr && text[0] == 0; fields++) {
         (void)show_value(output, fields, object, text, sizeof text);
     }
     return text[0] != 0;
@@ -110,7 +110,7 @@ void listing_add(struct listing *listing, json_t *row)
 {
     const struct list_layout *layout = listing->layout;
     const struct output *output = listing->output;
-    json_t *object = layout->summarize != NULL ? layout->summarize(output, row) : json_incref(row);
+    json_t *object = layout->summarize != nullptr ? layout->summarize(output, row) : json_incref(row);
     if (layout->base_columns != 0 && !has_values(output, layout->fields + layout->base_columns, object)) {
         table_shorten_row(listing->table, layout->base_columns);
     }
@@ -123,7 +123,7 @@ void listing_close(struct listing *listing)
 {
     const struct request *request = listing->request;
     table_close(listing->table);
-    if (request->code == 0 && listing->is_empty && request->output.is_terminal && listing->layout->none != NULL) {
+    if (request->code == 0 && listing->is_empty && request->output.is_terminal && listing->layout->none != nullptr) {
         (void)fprintf(listing->output->file, "%s\n", listing->layout->none);
     }
 }
@@ -149,7 +149,7 @@ static void held_document_print(const struct held_listing *held, json_t *head, c
 {
     const struct output *output = &held->listing.request->output;
     (void)fputc('{', output->file);
-    for (void *at = json_object_iter(head); at != NULL; at = json_object_iter_next(head, at)) {
+    for (void *at = json_object_iter(head); at != nullptr; at = json_object_iter_next(head, at)) {
         output_json_member(output, json_object_iter_key(at), json_object_iter_value(at));
     }
     spool_print_array(&held->spool, key, output);
@@ -176,7 +176,7 @@ static void print_document(struct pages *pages)
 {
     pages_print_json(pages, "{");
     if (pages->request->code == 0) {
-        bool is_paged = json_object_get(pages->page, "next") != NULL;
+        bool is_paged = json_object_get(pages->page, "next") != nullptr;
         (void)fprintf(pages->request->output.file, "%s}\n", is_paged ? ",\"next\":null" : "");
     }
 }
@@ -185,7 +185,7 @@ static void print_table(struct pages *pages, const struct list_layout *layout)
 {
     struct listing listing;
     listing_open(&listing, pages->request, layout);
-    for (json_t *row; (row = pages_peek(pages)) != NULL; pages_advance(pages)) {
+    for (json_t *row; (row = pages_peek(pages)) != nullptr; pages_advance(pages)) {
         listing_add(&listing, row);
     }
     listing_close(&listing);
@@ -206,7 +206,7 @@ void listing_print(struct request *request, char *path, const char *key, const s
 void listing_print_response(struct request *request, json_t *response, const char *key,
                             const struct list_layout *layout)
 {
-    if (response != NULL && !request->common.json) {
+    if (response != nullptr && !request->common.json) {
         const json_t *rows = json_object_get(response, key);
         struct listing listing;
         listing_open(&listing, request, layout);
@@ -215,7 +215,7 @@ void listing_print_response(struct request *request, json_t *response, const cha
         }
         listing_close(&listing);
     }
-    request_print(request, response, NULL);
+    request_print(request, response, nullptr);
 }
 
 int listing_command(int argc, char **argv, const struct listed *listed)

@@ -40,7 +40,7 @@ static void *worker_run(void *argument)
 {
     struct worker *worker = argument;
     mapping_run(worker->mapping, &worker->request);
-    return NULL;
+    return nullptr;
 }
 
 static void mapping_run_in_threads(struct mapping *mapping, struct request *request, size_t n_threads)
@@ -51,7 +51,7 @@ static void mapping_run_in_threads(struct mapping *mapping, struct request *requ
         workers[i].request.original = request;
         workers[i].request.has_any_copy_failed = &mapping->has_failed;
         workers[i].request.client = client_copy(request->client);
-        if (workers[i].request.client == NULL) {
+        if (workers[i].request.client == nullptr) {
             abort();
         }
         baton_call_trust_endpoints(workers[i].request.client);
@@ -61,7 +61,7 @@ static void mapping_run_in_threads(struct mapping *mapping, struct request *requ
     }
     for (size_t i = 0; i < n_threads; i++) {
         if (workers[i].has_thread) {
-            (void)pthread_join(workers[i].thread, NULL);
+            (void)pthread_join(workers[i].thread, nullptr);
         }
         baton_close(workers[i].request.client);
     }
@@ -72,13 +72,13 @@ json_t *parallel_map(struct request *request, const json_t *items, parallel_work
     size_t n = json_array_size(items);
     struct mapping mapping = {
         .items = items, .work = work, .context = context, .results = calloc(n + 1, sizeof(json_t *))};
-    if (mapping.results == NULL) {
+    if (mapping.results == nullptr) {
         abort();
     }
     mapping_run_in_threads(&mapping, request, MIN(n / ITEMS_PER_THREAD, THREADS_MAX));
     mapping_run(&mapping, request); /* all items, if they were too few for a thread or none could be started */
     json_t *results = json_array();
-    for (size_t i = 0; i < n && mapping.results[i] != NULL; i++) {
+    for (size_t i = 0; i < n && mapping.results[i] != nullptr; i++) {
         (void)json_array_append_new(results, mapping.results[i]);
     }
     free((void *)mapping.results);

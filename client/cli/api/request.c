@@ -50,7 +50,7 @@ bool request_open(struct request *request, const struct usage *usage, int argc, 
 void request_report_error(struct request *request, const struct baton_result *result, const json_t *problem)
 {
     char text[4096];
-    if (request_is_not_found(result) && request->what != NULL) {
+    if (request_is_not_found(result) && request->what != nullptr) {
         (void)snprintf(text, sizeof text, "there is no %s %s", request->what, request->arguments.list[0]);
     } else if (strcmp(result->code, "firing_open") == 0) {
         (void)snprintf(text, sizeof text, "this firing, or a rerun of it, is still open: wait, or use baton stop %s",
@@ -62,7 +62,7 @@ void request_report_error(struct request *request, const struct baton_result *re
     bool lacks_timetable = strcmp(result->code, "no_timetable") == 0;
     bool is_unknown = request->names_job && (request_is_not_found(result) || lacks_timetable) &&
                       suggest_if_unknown(request->client, &collection_jobs, request->arguments.list[0], names);
-    if (names[0] != 0 && request->what == NULL) {
+    if (names[0] != 0 && request->what == nullptr) {
         (void)snprintf(text, sizeof text, "there is no timetable for schedule %s", request->arguments.list[0]);
     } else if (is_unknown && lacks_timetable) {
         (void)snprintf(text, sizeof text,
@@ -83,7 +83,7 @@ int request_close(struct request *request)
     baton_close(request->client);
     free(request->headers[0]);
     free(request->headers[1]);
-    if (request->output.file != NULL && !output_finish(&request->output)) {
+    if (request->output.file != nullptr && !output_finish(&request->output)) {
         request_fail(request, EXIT_OUTPUT);
     }
     return request->code;
@@ -97,7 +97,7 @@ static void request_report_failure(struct request *request, const struct baton_r
         return;
     }
     request_report_error(request, result, answer);
-    if (request->common.json && !request->has_begun && answer != NULL) {
+    if (request->common.json && !request->has_begun && answer != nullptr) {
         output_json(&request->output, answer);
     }
 }
@@ -107,7 +107,7 @@ bool request_check(struct request *request, const struct baton_result *result, c
     if (result->status == BATON_OK && json_is_object(answer)) {
         return true;
     }
-    if (request->original == NULL) {
+    if (request->original == nullptr) {
         request_report_failure(request, result, answer);
         return false;
     }
@@ -121,11 +121,11 @@ bool request_check(struct request *request, const struct baton_result *result, c
 static json_t *call_checked(struct request *request, struct baton_call *call, bool may_be_missing)
 {
     struct baton_result result;
-    json_t *answer = NULL;
+    json_t *answer = nullptr;
     (void)baton_call(request->client, call, &answer, &result);
     if ((may_be_missing && request_is_not_found(&result)) || !request_check(request, &result, answer)) {
         json_decref(answer);
-        return NULL;
+        return nullptr;
     }
     return answer;
 }
@@ -151,9 +151,9 @@ void request_set_number(json_t *body, const char *key, uint64_t value)
 
 void request_print(struct request *request, json_t *answer, const struct show_field *fields)
 {
-    if (answer != NULL && request->common.json) {
+    if (answer != nullptr && request->common.json) {
         output_json(&request->output, answer);
-    } else if (answer != NULL && fields != NULL) {
+    } else if (answer != nullptr && fields != nullptr) {
         show_record(&request->output, fields, answer);
     }
     json_decref(answer);
@@ -170,7 +170,7 @@ json_t *request_fetch(struct request *request, const char *method, char *path, c
 json_t *request_try(struct request *request, const char *method, char *path)
 {
     struct baton_call call = {.method = method, .path = path, .may_repeat = true};
-    json_t *response = request->code == 0 ? request_find(request, &call) : NULL;
+    json_t *response = request->code == 0 ? request_find(request, &call) : nullptr;
     free(path);
     return response;
 }
@@ -179,10 +179,10 @@ json_t *request_peek(struct baton *client, char *path)
 {
     struct baton_call call = {.method = "GET", .path = path, .timeout_ms = REQUEST_PEEK_MS, .may_repeat = true};
     struct baton_result result;
-    json_t *response = NULL;
+    json_t *response = nullptr;
     if (baton_call(client, &call, &response, &result) != BATON_OK) {
         json_decref(response);
-        response = NULL;
+        response = nullptr;
     }
     free(path);
     return response;
@@ -205,9 +205,9 @@ int request_by_name(int argc, char **argv, const struct named *named)
     if (request_open(&request, &usage, argc, argv)) {
         request.what = named->what;
         request.names_job = named->names_job;
-        request_record(&request, named->method, request_path(named->path, request.arguments.list[0], ""), NULL,
+        request_record(&request, named->method, request_path(named->path, request.arguments.list[0], ""), nullptr,
                        named->fields);
-        if (named->follow_up != NULL) {
+        if (named->follow_up != nullptr) {
             named->follow_up(&request);
         }
     }

@@ -18,7 +18,7 @@ bool rolling_is_job(const json_t *job)
 int64_t rolling_parallel(const json_t *job, int64_t n_hosts)
 {
     const json_t *constraints = json_object_get(job, "constraints");
-    int64_t percent = strtol(result_string(constraints, "parallel"), NULL, 10); /* 0 for a number, and for "all" */
+    int64_t percent = strtol(result_string(constraints, "parallel"), nullptr, 10); /* 0 for a number, and for "all" */
     uint64_t number;
     (void)result_number(constraints, "parallel", &number); /* 0 for a percentage, and for "all" */
     return percent > 0 ? MAX(n_hosts * percent / 100, 1) : (int64_t)number;
@@ -30,8 +30,8 @@ json_t *rolling_participants(struct request *request, const char *id)
     struct pages pages = {
         .request = request, .path = request_path("/timetables?prefix=", id, "%40"), .key = "timetables"};
     char shortest[BATON_NAME_MAX + 1];
-    bool may_have_participants = name_participant(id, "a", shortest, NULL);
-    for (json_t *timetable; may_have_participants && (timetable = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+    bool may_have_participants = name_participant(id, "a", shortest, nullptr);
+    for (json_t *timetable; may_have_participants && (timetable = pages_peek(&pages)) != nullptr; pages_advance(&pages)) {
         if (result_has_string(json_object_get(timetable, "constraints"), "job", id)) {
             json_array_append(participants, timetable);
         }
@@ -53,7 +53,7 @@ static json_t *write_one(struct request *request, const json_t *write, const voi
         .method = operation->method, .path = path, .body = json_object_get(write, "body"), .may_repeat = true};
     json_t *response = request_find(request, &call);
     free(path);
-    return response != NULL ? response : json_null();
+    return response != nullptr ? response : json_null();
 }
 
 json_t *rolling_write(struct request *request, const char *method, const char *route, const json_t *writes)
@@ -73,7 +73,7 @@ static void round_add_participant_ids(const json_t *round, const char *job, json
     const json_t *turns = json_object_get(round, "hosts");
     char id[BATON_NAME_MAX + 1];
     for (size_t i = 0; i < json_array_size(turns); i++) {
-        if (name_participant(job, result_string(json_array_get(turns, i), "host"), id, NULL)) {
+        if (name_participant(job, result_string(json_array_get(turns, i), "host"), id, nullptr)) {
             (void)json_object_set(ids, id, json_true());
         }
     }
@@ -83,13 +83,13 @@ void rolling_add_former_participants(struct request *request, const char *id, js
 {
     json_t *ids = json_object();
     struct round_pages pages = {.request = request, .job = id};
-    for (const json_t *rounds; (rounds = round_pages_next(&pages)) != NULL;) {
+    for (const json_t *rounds; (rounds = round_pages_next(&pages)) != nullptr;) {
         for (size_t i = 0; i < json_array_size(rounds); i++) {
             round_add_participant_ids(json_array_get(rounds, i), id, ids);
         }
     }
     round_pages_close(&pages);
-    for (void *at = json_object_iter(ids); at != NULL; at = json_object_iter_next(ids, at)) {
+    for (void *at = json_object_iter(ids); at != nullptr; at = json_object_iter_next(ids, at)) {
         (void)json_array_append_new(participants, json_pack("{s:s}", "schedule_id", json_object_iter_key(at)));
     }
     json_decref(ids);
@@ -99,7 +99,7 @@ char *rolling_round_path(const char *id, const json_t *round)
 {
     char *path =
         request_query(request_path("/schedules/", id, "/rounds"), "occurrence", result_string(round, "occurrence"));
-    return request_query(path, "retries", json_is_integer(json_object_get(round, "retried")) ? "true" : NULL);
+    return request_query(path, "retries", json_is_integer(json_object_get(round, "retried")) ? "true" : nullptr);
 }
 
 enum severity { SEVERITY_NONE, SEVERITY_SKIPPED, SEVERITY_EXCUSED, SEVERITY_MISSED, SEVERITY_FAILED };
@@ -122,19 +122,19 @@ void rolling_explain_round(json_t *round)
 {
     static const char *const keys[] = {"reason", "holder", "exit_code", "message"};
     const json_t *hosts = json_object_get(round, "hosts");
-    const json_t *worst = NULL;
+    const json_t *worst = nullptr;
     for (size_t i = 0; i < json_array_size(hosts); i++) {
         worst = severity_of(json_array_get(hosts, i)) > severity_of(worst) ? json_array_get(hosts, i) : worst;
     }
     if (severity_of(worst) < SEVERITY_MISSED && !result_has_string(round, "state", "missed")) {
-        worst = NULL;
+        worst = nullptr;
     }
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
-        json_object_set(round, keys[i], worst != NULL ? json_object_get(worst, keys[i]) : json_null());
+    for (size_t i = 0; i < _Countof(keys); i++) {
+        json_object_set(round, keys[i], worst != nullptr ? json_object_get(worst, keys[i]) : json_null());
     }
     /* The round counts as missed although no turn does: every host stays out of the round, but the time in which a turn
      * may start has not ended. The turns then have only a "pending_reason", so use the first host's. */
-    if (worst == NULL && result_has_string(round, "state", "missed")) {
+    if (worst == nullptr && result_has_string(round, "state", "missed")) {
         (void)json_object_set(round, "reason", json_object_get(json_array_get(hosts, 0), "pending_reason"));
     }
     const char *occurrence = result_string(round, "occurrence");
@@ -152,10 +152,10 @@ void rolling_explain_round(json_t *round)
 json_t *rolling_firings(struct request *request, const char *id, uint64_t limit, bool counts_retries)
 {
     json_t *response = request_fetch(
-        request, "GET", request_query_number(request_path("/schedules/", id, "/firings"), "limit", limit), NULL);
+        request, "GET", request_query_number(request_path("/schedules/", id, "/firings"), "limit", limit), nullptr);
     json_t *rounds = json_array();
     struct round_pages pages = {.request = request, .job = id, .limit = limit, .counts_retries = counts_retries};
-    for (const json_t *page; json_array_size(rounds) < limit && (page = round_pages_next(&pages)) != NULL;) {
+    for (const json_t *page; json_array_size(rounds) < limit && (page = round_pages_next(&pages)) != nullptr;) {
         for (size_t i = 0; i < json_array_size(page) && json_array_size(rounds) < limit; i++) {
             json_t *round = json_array_get(page, i);
             rolling_explain_round(round);
@@ -172,7 +172,7 @@ json_t *rolling_firings(struct request *request, const char *id, uint64_t limit,
     json_decref(rounds);
     if (request->code != 0) {
         json_decref(response);
-        return NULL;
+        return nullptr;
     }
     return response;
 }

@@ -14,7 +14,7 @@ enum { TIMEOUT_MS = 3000, NAMESPACE_BYTES = 64, ORDINAL_DIGITS = 6 };
 static bool read_namespace(char text[NAMESPACE_BYTES])
 {
     FILE *file = fopen(ACCOUNT "namespace", "re");
-    if (file == NULL) {
+    if (file == nullptr) {
         return false;
     }
     bool is_read = fscanf(file, "%63[a-z0-9-]", text) == 1;
@@ -28,7 +28,7 @@ bool statefulset_open(struct statefulset *set, const char *name)
     const char *host = getenv("KUBERNETES_SERVICE_HOST");
     const char *port = getenv("KUBERNETES_SERVICE_PORT");
     char namespace[NAMESPACE_BYTES];
-    if (host == NULL || port == NULL || !read_namespace(namespace)) {
+    if (host == nullptr || port == nullptr || !read_namespace(namespace)) {
         (void)snprintf(set->why, sizeof set->why,
                        "this command runs only in a Kubernetes pod with a service account token");
         return false;
@@ -36,7 +36,7 @@ bool statefulset_open(struct statefulset *set, const char *name)
     char text[512];
     (void)snprintf(text, sizeof text, "/apis/apps/v1/namespaces/%s/statefulsets/", namespace);
     set->path = request_path(text, name, "/scale");
-    bool is_ipv6 = strchr(host, ':') != NULL;
+    bool is_ipv6 = strchr(host, ':') != nullptr;
     (void)snprintf(text, sizeof text, "https://%s%s%s:%s", is_ipv6 ? "[" : "", host, is_ipv6 ? "]" : "", port);
     const struct baton_options options = {
         .endpoints = text, .token_file = ACCOUNT "token", .ca_file = ACCOUNT "ca.crt", .timeout_ms = TIMEOUT_MS};
@@ -59,7 +59,7 @@ static bool call_scale(struct statefulset *set, const char *method, const json_t
 {
     struct baton_call call = {.method = method, .path = set->path, .body = body, .is_one_round = true};
     struct baton_result result;
-    json_t *response = NULL;
+    json_t *response = nullptr;
     enum baton_status status = baton_call(set->client, &call, &response, &result);
     set->retry_after_ms = result.remaining_ms;
     set->is_denied = result.http_status == 401 || result.http_status == 403 || result.http_status == 404;
@@ -67,7 +67,7 @@ static bool call_scale(struct statefulset *set, const char *method, const json_t
     if (status != BATON_OK || !result_has_string(response, "kind", "Scale")) {
         const char *message = json_string_value(json_object_get(response, "message"));
         (void)snprintf(set->why, sizeof set->why, "%s of the scale of StatefulSet %.60s failed: %.500s", method,
-                       set->name, message != NULL ? message : result.text);
+                       set->name, message != nullptr ? message : result.text);
         json_decref(response);
         return false;
     }
@@ -79,7 +79,7 @@ static bool call_scale(struct statefulset *set, const char *method, const json_t
 
 bool statefulset_read(struct statefulset *set)
 {
-    return call_scale(set, "GET", NULL);
+    return call_scale(set, "GET", nullptr);
 }
 
 bool statefulset_scale(struct statefulset *set, int replicas)
@@ -91,11 +91,11 @@ bool statefulset_scale(struct statefulset *set, int replicas)
 int statefulset_ordinal(const struct statefulset *set, const char *pod)
 {
     size_t length = strlen(set->name);
-    if (pod == NULL || strncmp(pod, set->name, length) != 0 || pod[length] != '-') {
+    if (pod == nullptr || strncmp(pod, set->name, length) != 0 || pod[length] != '-') {
         return -1;
     }
     const char *digits = pod + length + 1;
     size_t n = strspn(digits, "0123456789");
     bool is_ordinal = n > 0 && n <= ORDINAL_DIGITS && digits[n] == 0 && (digits[0] != '0' || n == 1);
-    return is_ordinal ? (int)strtol(digits, NULL, 10) : -1;
+    return is_ordinal ? (int)strtol(digits, nullptr, 10) : -1;
 }

@@ -15,7 +15,7 @@ static const struct collection timetables = {.path = "/timetables", .key = "time
 /* Reads the names in the collection, up to `PAGES_MAX` pages, and adds them as keys to the object `names`. */
 static void names_read(struct baton *client, const struct collection *collection, json_t *names)
 {
-    json_t *page = NULL;
+    json_t *page = nullptr;
     for (int i = 0; i < PAGES_MAX && (i == 0 || result_string(page, "next")[0] != 0); i++) {
         char *path = request_query_number(request_path(collection->path, "", ""), "limit", PAGE_ROWS);
         path = request_query(path, "after", result_nonempty(result_string(page, "next")));
@@ -35,27 +35,27 @@ static bool numbers_differ(const char *a, const char *b)
     static const char digits[] = "0123456789";
     a = strpbrk(a, digits);
     b = strpbrk(b, digits);
-    bool have_digits = a != NULL && b != NULL;
-    while (a != NULL && b != NULL && *a == *b) {
+    bool have_digits = a != nullptr && b != nullptr;
+    while (a != nullptr && b != nullptr && *a == *b) {
         a = strpbrk(a + 1, digits);
         b = strpbrk(b + 1, digits);
     }
-    return have_digits && (a != NULL || b != NULL);
+    return have_digits && (a != nullptr || b != nullptr);
 }
 
 /* Removes the name that is most similar to `typed` from `names`, and returns it for the caller to free. If no name is
  * similar, takes the first that contains `typed`. Returns NULL if there is none of either kind. */
 static char *closest_remove(struct words *names, const char *typed)
 {
-    const char *nearest = names->count > 0 ? options_nearest(typed, (const char *const *)names->list) : NULL;
+    const char *nearest = names->count > 0 ? options_nearest(typed, (const char *const *)names->list) : nullptr;
     for (size_t i = 0; i < names->count; i++) {
         char *name = names->list[i];
-        if (nearest != NULL ? name == nearest : strcasestr(name, typed) != NULL) {
+        if (nearest != nullptr ? name == nearest : strcasestr(name, typed) != nullptr) {
             memmove(names->list + i, names->list + i + 1, (names->count-- - i) * sizeof *names->list);
             return name;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void suggest(struct baton *client, const struct collection *collection, const char *typed, bool may_be_unused,
@@ -63,16 +63,16 @@ static void suggest(struct baton *client, const struct collection *collection, c
 {
     json_t *known = json_object();
     names_read(client, collection, known);
-    bool is_participant = strchr(typed, '@') != NULL;
+    bool is_participant = strchr(typed, '@') != nullptr;
     /* A rolling job has a schedule JOB@HOST, called a participant, for each of its hosts. GET /status omits those, but
      * GET /timetables lists them. */
     if (collection == &collection_jobs && is_participant) {
         names_read(client, &timetables, known);
     }
     struct words names = {0};
-    for (void *at = json_object_iter(known); at != NULL; at = json_object_iter_next(known, at)) {
+    for (void *at = json_object_iter(known); at != nullptr; at = json_object_iter_next(known, at)) {
         const char *name = json_object_iter_key(at);
-        bool is_sibling = !is_participant && numbers_differ(name, typed) && strstr(name, typed) == NULL;
+        bool is_sibling = !is_participant && numbers_differ(name, typed) && strstr(name, typed) == nullptr;
         if (strcmp(name, typed) != 0 && !(may_be_unused && is_sibling)) {
             words_add(&names, "%s", name);
         }
@@ -80,7 +80,7 @@ static void suggest(struct baton *client, const struct collection *collection, c
     json_decref(known);
     size_t len = 0;
     char *name;
-    for (int i = 0; i < SUGGESTIONS && (name = closest_remove(&names, typed)) != NULL; i++) {
+    for (int i = 0; i < SUGGESTIONS && (name = closest_remove(&names, typed)) != nullptr; i++) {
         len +=
             (size_t)snprintf(text + len, SUGGESTION_BYTES - len, "%s%.256s", i == 0 ? ": did you mean " : " or ", name);
         free(name);
@@ -118,7 +118,7 @@ bool suggest_if_unknown(struct baton *client, const struct collection *collectio
 {
     char *path = request_path(collection->item_path, typed, "");
     struct baton_result result;
-    (void)baton_call(client, &(struct baton_call){.method = "GET", .path = path, .timeout_ms = REQUEST_PEEK_MS}, NULL,
+    (void)baton_call(client, &(struct baton_call){.method = "GET", .path = path, .timeout_ms = REQUEST_PEEK_MS}, nullptr,
                      &result);
     free(path);
     text[0] = 0;

@@ -13,12 +13,12 @@ bool authority_set_receiver(struct authority *authority)
     const char *file = authority->request->webhook_file;
     const char *command = authority->request->notify_command;
     char url[SECRET_BYTES_MAX + 1] = "";
-    if (file != NULL && !bundle_read_webhook(file, url)) {
+    if (file != nullptr && !bundle_read_webhook(file, url)) {
         authority->failure_code = EXIT_USAGE;
         return false;
     }
     json_t *receiver = authority_keep(
-        authority, json_pack("{ss* ss*}", "webhook", file != NULL ? url : NULL, "notify_command", command));
+        authority, json_pack("{ss* ss*}", "webhook", file != nullptr ? url : nullptr, "notify_command", command));
     if (json_object_size(receiver) == 0) {
         return authority_fail(authority, EXIT_USAGE,
                               "give --webhook-file, or --notify-command with a command in UTF-8");
@@ -29,7 +29,7 @@ bool authority_set_receiver(struct authority *authority)
 
 static void fields_copy(json_t *target, const json_t *source, const char *const *keys)
 {
-    for (; *keys != NULL; keys++) {
+    for (; *keys != nullptr; keys++) {
         state_set(target, *keys, json_incref(json_object_get(source, *keys)));
     }
 }
@@ -43,8 +43,8 @@ static json_t *bundle_create(struct authority *authority, const char *kind, cons
 {
     json_t *bundle =
         system_require(json_pack("{si ss ss s[]}", "baton_bundle", BUNDLE_FORMAT, "kind", kind, "name", name, "nodes"));
-    fields_copy(bundle, authority->state, (const char *[]){"serial", "expires_s", "ca", "first_ca", "ca_serial", NULL});
-    if (state_text(bundle, "first_ca") != NULL) {
+    fields_copy(bundle, authority->state, (const char *[]){"serial", "expires_s", "ca", "first_ca", "ca_serial", nullptr});
+    if (state_text(bundle, "first_ca") != nullptr) {
         state_set(bundle, "baton_bundle", json_integer(BUNDLE_FORMAT_WITH_CHANGES));
     }
     const char *key;
@@ -52,7 +52,7 @@ static json_t *bundle_create(struct authority *authority, const char *kind, cons
     json_object_foreach(authority->nodes, key, node)
     {
         json_t *address = json_object();
-        fields_copy(address, node, (const char *[]){"name", "host", "http_port", "raft_port", NULL});
+        fields_copy(address, node, (const char *[]){"name", "host", "http_port", "raft_port", nullptr});
         (void)json_array_append_new(json_object_get(bundle, "nodes"), address);
     }
     return authority_keep(authority, bundle);
@@ -70,14 +70,14 @@ static const char *file_name(struct authority *authority, const char *name)
 static bool bundle_update(struct authority *authority, json_t *bundle, const char *place)
 {
     const char *file = file_name(authority, state_text(bundle, "name"));
-    json_t *old = authority_keep(authority, json_load_file(authority_path(authority, file), 0, NULL));
+    json_t *old = authority_keep(authority, json_load_file(authority_path(authority, file), 0, nullptr));
     bool needs_setup = true;
-    if (old != NULL && bundle_checksum_matches(old)) {
-        fields_copy(old, bundle, (const char *[]){"serial", "checksum", NULL});
+    if (old != nullptr && bundle_checksum_matches(old)) {
+        fields_copy(old, bundle, (const char *[]){"serial", "checksum", nullptr});
         if (json_equal(old, bundle)) {
             return true;
         }
-        fields_copy(old, bundle, (const char *[]){"expires_s", NULL});
+        fields_copy(old, bundle, (const char *[]){"expires_s", nullptr});
         needs_setup = !json_equal(old, bundle);
     }
     char *text = bundle_render(bundle);
@@ -100,7 +100,7 @@ static void moves_add(struct authority *authority, json_t *bundle)
             const char *list = state_text(bundle, "moved");
             const char *entry = state_text(node, "entry");
             state_set(bundle, "moved",
-                      json_string(list == NULL ? entry : authority_format(authority, "%s,%s", list, entry)));
+                      json_string(list == nullptr ? entry : authority_format(authority, "%s,%s", list, entry)));
             state_set(bundle, "baton_bundle", json_integer(BUNDLE_FORMAT_WITH_CHANGES));
         }
     }
@@ -110,16 +110,16 @@ static bool node_write(struct authority *authority, const char *name, const json
 {
     json_t *bundle = bundle_create(authority, "node", name);
     bool joins = json_is_true(json_object_get(node, "joins")) || authority_is_grown_founder(authority, node);
-    fields_copy(bundle, node, (const char *[]){"valid_from_s", "expires_s", "certificate", "key", NULL});
-    fields_copy(bundle, authority->state, (const char *[]){"cluster_key", NULL});
+    fields_copy(bundle, node, (const char *[]){"valid_from_s", "expires_s", "certificate", "key", nullptr});
+    fields_copy(bundle, authority->state, (const char *[]){"cluster_key", nullptr});
     fields_copy(bundle, json_object_get(authority->state, "receiver"),
-                (const char *[]){"webhook", "notify_command", NULL});
+                (const char *[]){"webhook", "notify_command", nullptr});
     state_set(bundle, "cluster",
               json_string(joins ? state_text(node, "entry") : state_text(authority->state, "founders")));
     moves_add(authority, bundle);
     state_set(bundle, "tokens", json_string(authority_render_tokens(authority)));
     state_set(bundle, "token", token_secret(authority, "nodes"));
-    state_set(bundle, "join_token", joins ? token_secret(authority, "join") : NULL);
+    state_set(bundle, "join_token", joins ? token_secret(authority, "join") : nullptr);
     return bundle_update(authority, bundle,
                          authority_format(authority, "%s and run as root", state_text(node, "host")));
 }
@@ -141,7 +141,7 @@ static bool reader_write(struct authority *authority, const char *name, const js
 static bool token_write(struct authority *authority, const char *name, const json_t *token)
 {
     const char *kind = state_text(token, "kind");
-    if (kind == NULL) {
+    if (kind == nullptr) {
         return true;
     }
     if (strcmp(kind, "reader") == 0) {
@@ -149,23 +149,23 @@ static bool token_write(struct authority *authority, const char *name, const jso
     }
     json_t *bundle = bundle_create(authority, kind, name);
     state_set(bundle, "token", token_secret(authority, name));
-    fields_copy(bundle, token, (const char *[]){"holder", NULL});
+    fields_copy(bundle, token, (const char *[]){"holder", nullptr});
     const char *holder = state_text(token, "holder");
     bool is_admin = strcmp(kind, "admin") == 0;
     const char *place = is_admin ? "your machine" : "each job host";
-    bool is_abrupt = authority->new_ca_key != NULL && json_object_get(authority->state, "cross_certificate") == NULL;
+    bool is_abrupt = authority->new_ca_key != nullptr && json_object_get(authority->state, "cross_certificate") == nullptr;
     return bundle_update(authority, bundle,
-                         authority_format(authority, "%s and, after the %s, run as %s", holder != NULL ? holder : place,
+                         authority_format(authority, "%s and, after the %s, run as %s", holder != nullptr ? holder : place,
                                           is_abrupt ? "first node" : "nodes", is_admin ? "yourself" : "root"));
 }
 
 bool authority_write_bundles(struct authority *authority)
 {
-    if (authority->preface != NULL) {
+    if (authority->preface != nullptr) {
         command_say("%s", authority->preface);
     }
     const json_t *first = authority->first_node;
-    bool is_written = first == NULL || node_write(authority, state_text(first, "name"), first);
+    bool is_written = first == nullptr || node_write(authority, state_text(first, "name"), first);
     const char *name;
     const json_t *entry;
     json_object_foreach(authority->nodes, name, entry)
@@ -204,7 +204,7 @@ bool authority_list(struct authority *authority)
     {
         const char *prefixes = token_prefixes(entry);
         (void)printf("token\t%s\t%s%s%s\n", name, state_text(entry, "role"),
-                     state_text(entry, "holder") != NULL ? ", bound" : "",
+                     state_text(entry, "holder") != nullptr ? ", bound" : "",
                      strcmp(prefixes, "*") != 0 ? authority_format(authority, ", prefixes %s", prefixes) : "");
         const char *digest;
         const json_t *end;

@@ -20,10 +20,10 @@ bool authority_set_certificate_options(struct authority *authority)
         }
         state_set(authority->state, "days", json_integer((json_int_t)request->days));
     }
-    if (request->sans[0] != NULL) {
+    if (request->sans[0] != nullptr) {
         state_set(authority->state, "sans", json_array());
     }
-    for (int i = 0; i < AUTHORITY_SANS && request->sans[i] != NULL; i++) {
+    for (int i = 0; i < AUTHORITY_SANS && request->sans[i] != nullptr; i++) {
         if (!authority_is_host(request->sans[i])) {
             return authority_fail(authority, EXIT_USAGE,
                                   "--san \"%s\" must be one host name or IP address, without a port or brackets",
@@ -85,7 +85,7 @@ bool authority_settle_ca(struct authority *authority)
 {
     const char *path = authority_path(authority, NEW_KEY_FILE);
     const char *key = authority_read(authority, NEW_KEY_FILE);
-    if (key == NULL) {
+    if (key == nullptr) {
         return errno == ENOENT || system_fail("read", path);
     }
     if (!is_ca_key(authority, key)) {
@@ -123,8 +123,8 @@ bool authority_certify(struct authority *authority, json_t *node)
         .from_s = authority->now_s - CLOCK_SKEW_S,
         .until_s = certificate_end_s(authority),
         .ca = state_text(authority->state, "ca"),
-        .ca_key = authority->new_ca_key != NULL ? authority->new_ca_key : authority_read(authority, "ca.key")};
-    if (request.ca_key == NULL) {
+        .ca_key = authority->new_ca_key != nullptr ? authority->new_ca_key : authority_read(authority, "ca.key")};
+    if (request.ca_key == nullptr) {
         (void)system_fail("read", key_path);
         return authority_fail(authority, EXIT_OUTPUT, "if that key is lost, first run: baton bundle replace-ca %s",
                               authority->request->directory);
@@ -145,7 +145,7 @@ bool authority_certify(struct authority *authority, json_t *node)
     }
     const char *link = state_text(authority->state, "cross_certificate");
     state_set(node, "certificate",
-              json_string(authority_format(authority, "%s%s", pair.certificate, link != NULL ? link : "")));
+              json_string(authority_format(authority, "%s%s", pair.certificate, link != nullptr ? link : "")));
     state_set(node, "key", json_string(pair.key));
     state_set(node, "valid_from_s", json_integer(request.from_s));
     state_set(node, "expires_s", json_integer(request.until_s));
@@ -187,11 +187,11 @@ static bool ca_cross_sign(struct authority *authority, struct crypto_request req
     request.ca = state_text(authority->state, "ca");
     request.ca_key = authority_read(authority, "ca.key");
     request.key = new_key;
-    if (request.ca_key == NULL && errno != ENOENT) {
+    if (request.ca_key == nullptr && errno != ENOENT) {
         return system_fail("read", path);
     }
-    if (request.ca_key == NULL || state_number(authority->state, "ca_expires_s") <= authority->now_s) {
-        state_set(authority->state, "cross_certificate", NULL);
+    if (request.ca_key == nullptr || state_number(authority->state, "ca_expires_s") <= authority->now_s) {
+        state_set(authority->state, "cross_certificate", nullptr);
         return true;
     }
     if (!is_ca_key(authority, request.ca_key)) {
@@ -208,7 +208,7 @@ static bool ca_cross_sign(struct authority *authority, struct crypto_request req
 
 static const char *order_advice(const struct authority *authority)
 {
-    if (json_object_get(authority->state, "cross_certificate") != NULL) {
+    if (json_object_get(authority->state, "cross_certificate") != nullptr) {
         return "Set up all nodes, and then the other hosts. Jobs keep their locks.";
     }
     return json_object_size(authority->nodes) > 1
@@ -225,12 +225,12 @@ bool authority_replace_ca(struct authority *authority)
     const char *old = state_text(state, "ca");
     /* If an earlier replacement of the CA was interrupted, only complete that one. Yet another CA would be signed by
      * the interrupted replacement's CA, which no host trusts yet. */
-    if (authority->new_ca_key != NULL) {
+    if (authority->new_ca_key != nullptr) {
         authority->advice =
             authority_format(authority, "This completes an interrupted replacement.\n%s", order_advice(authority));
         return true;
     }
-    if (origin != NULL && old != NULL) {
+    if (origin != nullptr && old != nullptr) {
         authority->advice = "The directory already has this cluster. To replace its CA again, omit --from.";
         return (text_is_same(state_text(state, "first_ca"), state_text(origin, "first_ca"))) ||
                authority_fail(authority, EXIT_REFUSED,
@@ -241,14 +241,14 @@ bool authority_replace_ca(struct authority *authority)
     struct crypto_request request;
     struct crypto_pair pair = {0};
     if (!ca_generate(authority, &request, &pair) ||
-        !(origin != NULL ? authority_rebuild(authority) : ca_cross_sign(authority, request, pair.key))) {
+        !(origin != nullptr ? authority_rebuild(authority) : ca_cross_sign(authority, request, pair.key))) {
         return false;
     }
-    if (old != NULL && state_text(state, "first_ca") == NULL) {
+    if (old != nullptr && state_text(state, "first_ca") == nullptr) {
         state_set(state, "first_ca", json_string(key_digest(authority, old)));
     }
     json_int_t serial = state_number(state, "ca_serial") + 1;
-    if (serial > 1 && state_text(state, "cross_certificate") != NULL) {
+    if (serial > 1 && state_text(state, "cross_certificate") != nullptr) {
         command_complain("warning: the CA was also replaced at %s. If a host has not been set up since then, set up "
                          "one node, then all job hosts, then the other nodes",
                          authority_time(authority, serial - 1));
@@ -264,7 +264,7 @@ bool authority_replace_ca(struct authority *authority)
         authority,
         "%s\nEach host trusts the old CA until its setup. Give ca.pem to Prometheus and other clients.\n%s%s",
         order_advice(authority),
-        origin != NULL ? "All tokens have new secrets. Keep the directory private and backed up, on another machine.\n"
+        origin != nullptr ? "All tokens have new secrets. Keep the directory private and backed up, on another machine.\n"
                        : "",
         authority->advice);
     return authority_write(authority, NEW_KEY_FILE, pair.key);

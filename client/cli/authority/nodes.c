@@ -19,17 +19,17 @@ bool authority_is_host(const char *host)
 {
     static const unsigned char any[16] = {0};
     unsigned char address[16] = {0};
-    if (inet_pton(strchr(host, ':') != NULL ? AF_INET6 : AF_INET, host, address) == 1) {
+    if (inet_pton(strchr(host, ':') != nullptr ? AF_INET6 : AF_INET, host, address) == 1) {
         return memcmp(address, any, sizeof any) != 0;
     }
-    return is_name(host, HOST_BYTES) && host[strspn(host, "0123456789.")] != 0 && strstr(host, "..") == NULL;
+    return is_name(host, HOST_BYTES) && host[strspn(host, "0123456789.")] != 0 && strstr(host, "..") == nullptr;
 }
 
 /* Whether `object` has the key `name` in any letter case. Names must differ by more than case, because certificates and
  * some file systems ignore it. */
 static bool has_name(json_t *object, const char *name)
 {
-    for (void *at = json_object_iter(object); at != NULL; at = json_object_iter_next(object, at)) {
+    for (void *at = json_object_iter(object); at != nullptr; at = json_object_iter_next(object, at)) {
         if (strcasecmp(json_object_iter_key(at), name) == 0) {
             return true;
         }
@@ -63,7 +63,7 @@ bool authority_check_name(struct authority *authority, const char *name)
 
 static bool port_parse(const char *text, uint64_t *port)
 {
-    return (text == NULL || options_parse_number(text, port)) && *port >= 1 && *port <= UINT16_MAX;
+    return (text == nullptr || options_parse_number(text, port)) && *port >= 1 && *port <= UINT16_MAX;
 }
 
 json_t *authority_parse_node(struct authority *authority, const char *entry)
@@ -72,20 +72,20 @@ json_t *authority_parse_node(struct authority *authority, const char *entry)
     bool fits = snprintf(text, sizeof text, "%s", entry) < (int)sizeof text;
     char *rest = text;
     const char *name = strsep(&rest, "=");
-    if (!fits || rest == NULL) {
-        return NULL;
+    if (!fits || rest == nullptr) {
+        return nullptr;
     }
     bool is_bracketed = rest[0] == '[';
     const char *host = is_bracketed ? strsep(&rest, "]") + 1 : strsep(&rest, ":");
     if (!authority_is_host(host) ||
-        (is_bracketed && (strchr(host, ':') == NULL || !text_is_same(strsep(&rest, ":"), "")))) {
-        return NULL;
+        (is_bracketed && (strchr(host, ':') == nullptr || !text_is_same(strsep(&rest, ":"), "")))) {
+        return nullptr;
     }
     uint64_t http_port = BUNDLE_HTTP_PORT;
     bool is_valid = port_parse(strsep(&rest, ":"), &http_port);
     uint64_t raft_port = http_port + 1;
     if (!is_valid || !port_parse(rest, &raft_port) || raft_port == http_port) {
-        return NULL;
+        return nullptr;
     }
     return authority_keep(authority, json_pack("{ss ss si si ss}", "name", name, "host", host, "http_port",
                                                (int)http_port, "raft_port", (int)raft_port, "entry", entry));
@@ -104,7 +104,7 @@ static bool node_uses_port(const json_t *node, json_int_t port)
 static bool node_add(struct authority *authority, const char *entry)
 {
     json_t *node = authority_parse_node(authority, entry);
-    if (node == NULL) {
+    if (node == nullptr) {
         return authority_fail(authority, EXIT_USAGE,
                               "\"%.300s\" is not NAME=HOST[:HTTP_PORT[:RAFT_PORT]], as in n1=10.0.0.1. HOST is a name "
                               "or address that other hosts can reach (IPv6 in brackets), and the two ports differ",
@@ -134,7 +134,7 @@ static bool node_add(struct authority *authority, const char *entry)
 
 json_t *authority_insert_node(struct authority *authority, const char *entry)
 {
-    return node_add(authority, entry) ? json_object_get(authority->nodes, entry_name(authority, entry)) : NULL;
+    return node_add(authority, entry) ? json_object_get(authority->nodes, entry_name(authority, entry)) : nullptr;
 }
 
 static void even_count_warn(const struct authority *authority)
@@ -166,11 +166,11 @@ bool authority_init(struct authority *authority)
         founders = authority_format(authority, "%s,%s", founders, request->words[i]);
     }
     state_set(authority->state, "founders", json_string(founders));
-    bool has_receiver = request->webhook_file != NULL || request->notify_command != NULL;
+    bool has_receiver = request->webhook_file != nullptr || request->notify_command != nullptr;
     if (!authority_set_certificate_options(authority) || (has_receiver && !authority_set_receiver(authority))) {
         return false;
     }
-    if (state_text(before, "ca") != NULL) {
+    if (state_text(before, "ca") != nullptr) {
         authority->advice = "The directory already has this cluster; its CA and secrets are unchanged.";
         return json_equal(before, authority->state) ||
                authority_fail(authority, EXIT_REFUSED,
@@ -198,7 +198,7 @@ bool authority_init(struct authority *authority)
 bool authority_is_grown_founder(const struct authority *authority, const json_t *node)
 {
     const char *founders = state_text(authority->state, "founders");
-    return json_object_size(authority->nodes) > 1 && strchr(founders, ',') == NULL &&
+    return json_object_size(authority->nodes) > 1 && strchr(founders, ',') == nullptr &&
            strncmp(founders, state_text(node, "entry"), strcspn(founders, "=") + 1) == 0;
 }
 
@@ -211,14 +211,14 @@ bool authority_add_node(struct authority *authority)
             authority, "%s is already a node. If it has lost its data, use baton bundle replace-node.", name);
         return true;
     }
-    if (json_object_get(authority->nodes, name) != NULL) {
+    if (json_object_get(authority->nodes, name) != nullptr) {
         return authority_fail(
             authority, EXIT_USAGE,
             "%s is already the name of a node: choose another name, or change its address with baton bundle move-node",
             name);
     }
     json_t *node = authority_insert_node(authority, entry);
-    if (node == NULL) {
+    if (node == nullptr) {
         return false;
     }
     even_count_warn(authority);
@@ -242,7 +242,7 @@ bool authority_move_node(struct authority *authority)
     const char *entry = authority->request->words[0];
     const char *name = entry_name(authority, entry);
     json_t *node = json_object_get(authority->nodes, name);
-    if (node == NULL) {
+    if (node == nullptr) {
         return authority_fail(authority, EXIT_REFUSED, "there is no node %s: see baton bundle list", name);
     }
     if (text_is_same(state_text(node, "entry"), entry)) {
@@ -253,10 +253,10 @@ bool authority_move_node(struct authority *authority)
      * updated in place, so that the node keeps its position in the list of endpoints. */
     json_t *nodes = authority->nodes;
     authority->nodes = authority_keep(authority, system_require(json_copy(nodes)));
-    state_set(authority->nodes, name, NULL);
+    state_set(authority->nodes, name, nullptr);
     json_t *address = authority_insert_node(authority, entry);
     authority->nodes = nodes;
-    if (address == NULL || json_object_update(node, address) != 0) {
+    if (address == nullptr || json_object_update(node, address) != 0) {
         return false;
     }
     state_set(node, "moved", json_true());
@@ -280,7 +280,7 @@ bool authority_move_node(struct authority *authority)
 
 static bool node_check_has_peers(struct authority *authority, const char *name)
 {
-    if (json_object_get(authority->nodes, name) == NULL) {
+    if (json_object_get(authority->nodes, name) == nullptr) {
         return authority_fail(authority, EXIT_REFUSED, "there is no node %s: see baton bundle list", name);
     }
     return json_object_size(authority->nodes) > 1 ||
@@ -307,7 +307,7 @@ bool authority_remove_node(struct authority *authority)
         return false;
     }
     bool needs_replacement = json_object_size(authority->nodes) == BUNDLE_VOTERS_TO_KEEP;
-    state_set(authority->nodes, name, NULL);
+    state_set(authority->nodes, name, nullptr);
     if (needs_replacement) {
         command_complain("warning: three nodes can't shrink to two, so the cluster will refuse to remove %s until a "
                          "replacement has joined",

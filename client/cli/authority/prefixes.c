@@ -34,6 +34,6 @@ static bool are_prefixes(const char *text)
 
 const char *prefixes_complaint(const char *text)
 {
-    return are_prefixes(text) ? NULL
+    return are_prefixes(text) ? nullptr
                               : "--prefixes is up to 16 job id prefixes, each followed by *, as in web.*,cache.*";
 }

@@ -12,7 +12,7 @@
 static json_t *nodes_parse(struct authority *authority, const char *list)
 {
     json_t *nodes = authority_keep(authority, system_require(json_array()));
-    for (const char *at = list; at != NULL && *(at += strspn(at, ",")) != 0; at += strcspn(at, ",")) {
+    for (const char *at = list; at != nullptr && *(at += strspn(at, ",")) != 0; at += strcspn(at, ",")) {
         const char *entry = authority_format(authority, "%.*s", (int)strcspn(at, ","), at);
         (void)json_array_append(nodes, authority_parse_node(authority, entry));
     }
@@ -22,7 +22,7 @@ static json_t *nodes_parse(struct authority *authority, const char *list)
 static const char *node_url(struct authority *authority, const json_t *node)
 {
     const char *host = state_text(node, "host");
-    return authority_format(authority, strchr(host, ':') != NULL ? "https://[%s]:%d" : "https://%s:%d", host,
+    return authority_format(authority, strchr(host, ':') != nullptr ? "https://[%s]:%d" : "https://%s:%d", host,
                             (int)state_number(node, "http_port"));
 }
 
@@ -35,23 +35,23 @@ static const json_t *node_find(struct authority *authority, const json_t *nodes,
             return node;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool node_restore(struct authority *authority, const char *entry, const json_t *known)
 {
     const json_t *origin = authority->request->origin;
     json_t *node = authority_insert_node(authority, entry);
-    if (node == NULL) {
+    if (node == nullptr) {
         return false;
     }
     const char *name = state_text(node, "name");
     const json_t *before = node_find(authority, known, name);
-    if (node_find(authority, nodes_parse(authority, state_text(origin, "moved")), name) != NULL ||
-        (before != NULL && node_find(authority, known, node_url(authority, node)) != before)) {
+    if (node_find(authority, nodes_parse(authority, state_text(origin, "moved")), name) != nullptr ||
+        (before != nullptr && node_find(authority, known, node_url(authority, node)) != before)) {
         state_set(node, "moved", json_true());
     }
-    if (node_find(authority, nodes_parse(authority, state_text(origin, "founders")), name) == NULL) {
+    if (node_find(authority, nodes_parse(authority, state_text(origin, "founders")), name) == nullptr) {
         state_set(node, "joins", json_true());
     }
     return true;
@@ -75,11 +75,11 @@ static bool nodes_restore(struct authority *authority)
          at += strcspn(at, ",")) {
         const char *url = authority_format(authority, "%.*s", (int)strcspn(at, ","), at);
         const json_t *node = node_find(authority, known, url);
-        if (node_find(authority, given, url) != NULL ||
-            (node != NULL && node_find(authority, given, state_text(node, "name")) != NULL)) {
+        if (node_find(authority, given, url) != nullptr ||
+            (node != nullptr && node_find(authority, given, state_text(node, "name")) != nullptr)) {
             continue;
         }
-        if (node == NULL) {
+        if (node == nullptr) {
             return authority_fail(
                 authority, EXIT_USAGE,
                 "this node's files don't name the member at %s: add NAME=HOST[:HTTP_PORT[:RAFT_PORT]] for it "
@@ -104,7 +104,7 @@ static bool sans_restore(struct authority *authority)
     }
     json_t *sans = system_require(json_array());
     char *rest = names;
-    for (int i = 0; rest != NULL; i++) {
+    for (int i = 0; rest != nullptr; i++) {
         const char *name = strsep(&rest, ",");
         if (i >= 2 && authority_is_host(name)) {
             (void)json_array_append_new(sans, json_string(name));
@@ -119,7 +119,7 @@ bool authority_rebuild(struct authority *authority)
     static const char *const kept[] = {"first_ca", "ca_serial", "serial", "cluster_key", "founders", "receiver"};
     const json_t *origin = authority->request->origin;
     authority_create_secrets(authority);
-    for (size_t i = 0; i < sizeof kept / sizeof kept[0]; i++) {
+    for (size_t i = 0; i < _Countof(kept); i++) {
         state_set(authority->state, kept[i], json_deep_copy(json_object_get(origin, kept[i])));
     }
     if (!nodes_restore(authority)) {
@@ -128,10 +128,10 @@ bool authority_rebuild(struct authority *authority)
     /* The files of a node that joined later don't name the cluster's founders, the nodes given to `baton init`. So
      * record the first node as the only founder. If the cluster has several nodes, any node that loses its data then
      * joins the others instead of founding a cluster (see `authority_is_grown_founder`). */
-    if (state_text(origin, "founders") == NULL) {
+    if (state_text(origin, "founders") == nullptr) {
         json_t *first = json_object_iter_value(json_object_iter(authority->nodes));
         state_set(authority->state, "founders", json_string(state_text(first, "entry")));
-        state_set(first, "joins", NULL);
+        state_set(first, "joins", nullptr);
     }
     return sans_restore(authority) && authority_import_tokens(authority, json_object_get(origin, "tokens"));
 }

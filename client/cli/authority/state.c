@@ -16,7 +16,7 @@
 
 json_t *authority_keep(struct authority *authority, json_t *value)
 {
-    return value == NULL ? NULL : system_require(json_array_append_new(authority->pool, value) == 0 ? value : NULL);
+    return value == nullptr ? nullptr : system_require(json_array_append_new(authority->pool, value) == 0 ? value : nullptr);
 }
 
 static const char *text_keep(struct authority *authority, char *text)
@@ -28,12 +28,12 @@ static const char *text_keep(struct authority *authority, char *text)
 
 const char *authority_format(struct authority *authority, const char *format, ...)
 {
-    char *text = NULL;
+    char *text = nullptr;
     va_list arguments;
     va_start(arguments, format);
     int len = vasprintf(&text, format, arguments);
     va_end(arguments);
-    return text_keep(authority, len < 0 ? NULL : text);
+    return text_keep(authority, len < 0 ? nullptr : text);
 }
 
 bool authority_fail(struct authority *authority, int code, const char *format, ...)
@@ -57,7 +57,7 @@ const char *authority_time(struct authority *authority, int64_t at_s)
 {
     char text[32] = "";
     struct tm fields;
-    if (gmtime_r(&(time_t){at_s}, &fields) != NULL) {
+    if (gmtime_r(&(time_t){at_s}, &fields) != nullptr) {
         (void)strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", &fields);
     }
     return authority_format(authority, "%s", text);
@@ -67,7 +67,7 @@ const char *authority_read(struct authority *authority, const char *name)
 {
     struct stat status;
     char *text = system_read(authority_path(authority, name), &status);
-    return text == NULL ? NULL : text_keep(authority, text);
+    return text == nullptr ? nullptr : text_keep(authority, text);
 }
 
 /* Writes the file `name` in the directory, with mode 600. If root writes into another user's directory, as under sudo,
@@ -78,7 +78,7 @@ bool authority_write(struct authority *authority, const char *name, const char *
     bool is_foreign = geteuid() == 0 && fstat(authority->lock, &model) == 0 && model.st_uid != 0;
     model.st_mode = 0600;
     const char *path = authority_path(authority, name);
-    return system_write(path, text, is_foreign ? &model : NULL) &&
+    return system_write(path, text, is_foreign ? &model : nullptr) &&
            (fsync(authority->lock) == 0 || errno == EINVAL || system_fail("write", path));
 }
 
@@ -94,10 +94,10 @@ json_int_t state_number(const json_t *object, const char *key)
 
 void state_set(json_t *object, const char *key, json_t *value)
 {
-    if (value == NULL) {
+    if (value == nullptr) {
         (void)json_object_del(object, key);
     } else {
-        (void)system_require(json_object_set_new(object, key, value) == 0 ? object : NULL);
+        (void)system_require(json_object_set_new(object, key, value) == 0 ? object : nullptr);
     }
 }
 
@@ -121,20 +121,20 @@ static bool state_load(struct authority *authority)
 {
     const char *path = authority_path(authority, STATE_FILE);
     const char *text = authority_read(authority, STATE_FILE);
-    if (text == NULL && errno != ENOENT) {
+    if (text == nullptr && errno != ENOENT) {
         return system_fail("read", path);
     }
-    json_t *state = text == NULL ? NULL : authority_keep(authority, json_loads(text + bom_length(text), 0, NULL));
-    if (text != NULL && (state == NULL || !bundle_checksum_matches(state))) {
+    json_t *state = text == nullptr ? nullptr : authority_keep(authority, json_loads(text + bom_length(text), 0, nullptr));
+    if (text != nullptr && (state == nullptr || !bundle_checksum_matches(state))) {
         return authority_fail(authority, EXIT_REFUSED,
                               "%s is damaged or was edited: restore it from a backup. " BUNDLE_LOST_ADVICE, path);
     }
     json_int_t format = state_number(state, "baton_authority");
-    if (text != NULL && (format < STATE_FORMAT || format > STATE_FORMAT_WITH_CHANGES)) {
+    if (text != nullptr && (format < STATE_FORMAT || format > STATE_FORMAT_WITH_CHANGES)) {
         return authority_fail(authority, EXIT_REFUSED, "%s has a format that this version can't read: upgrade baton",
                               path);
     }
-    if (state_text(state, "ca") == NULL) {
+    if (state_text(state, "ca") == nullptr) {
         if (!authority->request->creates) {
             return authority_fail(authority, EXIT_REFUSED,
                                   "%s has no cluster: give the directory that baton init wrote. " BUNDLE_LOST_ADVICE,
@@ -143,7 +143,7 @@ static bool state_load(struct authority *authority)
         state = authority_keep(
             authority, system_require(json_pack("{si s{} s{}}", "baton_authority", STATE_FORMAT, "nodes", "tokens")));
     }
-    if (text == NULL &&
+    if (text == nullptr &&
         (faccessat(authority->lock, "ca.key", F_OK, 0) == 0 || faccessat(authority->lock, "ca.pem", F_OK, 0) == 0)) {
         return authority_fail(authority, EXIT_REFUSED, "%s already has a CA: choose another directory",
                               authority->request->directory);
@@ -179,9 +179,9 @@ int authority_run(const struct authority_request *request, authority_change *cha
     if (is_missing) {
         command_complain(BUNDLE_LOST_ADVICE);
     }
-    authority.now_s = time(NULL);
+    authority.now_s = time(nullptr);
     bool is_done = is_locked && state_load(&authority) && change_apply(&authority, change);
-    if (is_done && authority.advice != NULL) {
+    if (is_done && authority.advice != nullptr) {
         command_say("%s", authority.advice);
     } else if (!is_done && is_new) {
         (void)rmdir(request->directory);

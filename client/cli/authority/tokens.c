@@ -28,8 +28,8 @@ void authority_create_secrets(struct authority *authority)
     state_set(authority->state, "cluster_key", secret_create());
     state_set(authority->tokens, "hosts", token_create("lock", "host"));
     state_set(authority->tokens, "admin", token_create("admin", "admin"));
-    state_set(authority->tokens, "nodes", token_create("lock", NULL));
-    state_set(authority->tokens, "join", token_create("admin", NULL));
+    state_set(authority->tokens, "nodes", token_create("lock", nullptr));
+    state_set(authority->tokens, "join", token_create("admin", nullptr));
     /* The "nodes" token always has its next secret prepared, and the tokens file accepts that secret already. This is
      * needed for a rotation: the first node that installs its new bundle uses the new secret, while the other nodes
      * still have the old tokens file. */
@@ -46,12 +46,12 @@ static const char *secret_digest(struct authority *authority, const char *secret
 const char *token_prefixes(const json_t *token)
 {
     const char *prefixes = state_text(token, "prefixes");
-    return prefixes != NULL ? prefixes : "*";
+    return prefixes != nullptr ? prefixes : "*";
 }
 
 const char *authority_render_tokens(struct authority *authority)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t len = 0;
     FILE *file = system_require(open_memstream(&text, &len));
     const char *name;
@@ -60,9 +60,9 @@ const char *authority_render_tokens(struct authority *authority)
     {
         const char *holder = state_text(token, "holder");
         const char *rights = authority_format(authority, "%s %s%s%s", state_text(token, "role"), token_prefixes(token),
-                                              holder != NULL ? " " : "", holder != NULL ? holder : "");
+                                              holder != nullptr ? " " : "", holder != nullptr ? holder : "");
         (void)fprintf(file, "%s %s %s\n", name, rights, secret_digest(authority, state_text(token, "secret")));
-        if (state_text(token, "next") != NULL) {
+        if (state_text(token, "next") != nullptr) {
             (void)fprintf(file, "%s~next %s %s\n", name, rights, secret_digest(authority, state_text(token, "next")));
         }
         const char *digest;
@@ -73,7 +73,7 @@ const char *authority_render_tokens(struct authority *authority)
                           authority_time(authority, json_integer_value(end)));
         }
     }
-    const char *kept = authority_format(authority, "%s", (char *)system_require(fclose(file) == 0 ? text : NULL));
+    const char *kept = authority_format(authority, "%s", (char *)system_require(fclose(file) == 0 ? text : nullptr));
     free(text);
     return kept;
 }
@@ -94,10 +94,10 @@ static bool tokens_prune(struct authority *authority)
         json_object_foreach_safe(retired, next, digest, end)
         {
             if (json_integer_value(end) <= authority->now_s) {
-                state_set(retired, digest, NULL);
+                state_set(retired, digest, nullptr);
             }
         }
-        lines += (state_text(token, "next") != NULL ? 2 : 1) + json_object_size(retired);
+        lines += (state_text(token, "next") != nullptr ? 2 : 1) + json_object_size(retired);
     }
     if (strlen(authority_render_tokens(authority)) >= TOKEN_FILE_BYTES) {
         return authority_fail(authority, EXIT_REFUSED,
@@ -111,7 +111,7 @@ static bool tokens_prune(struct authority *authority)
 static bool token_set_prefixes(struct authority *authority, json_t *token)
 {
     const char *given = authority->request->prefixes;
-    if (given == NULL || text_is_same(given, token_prefixes(token))) {
+    if (given == nullptr || text_is_same(given, token_prefixes(token))) {
         return false;
     }
     state_set(token, "prefixes", json_string(given));
@@ -123,11 +123,11 @@ static bool token_set_prefixes(struct authority *authority, json_t *token)
  * `holder` is NULL. If that token exists already, only its prefixes are updated. */
 static bool token_add(struct authority *authority, const char *holder)
 {
-    bool is_host = holder != NULL;
+    bool is_host = holder != nullptr;
     const char *name = authority->request->words[0];
     const char *prefixes = authority->request->prefixes;
-    const char *wrong = prefixes != NULL ? prefixes_complaint(prefixes) : NULL;
-    if (wrong != NULL) {
+    const char *wrong = prefixes != nullptr ? prefixes_complaint(prefixes) : nullptr;
+    if (wrong != nullptr) {
         return authority_fail(authority, EXIT_USAGE, "%s", wrong);
     }
     json_t *existing = json_object_get(authority->tokens, name);
@@ -139,7 +139,7 @@ static bool token_add(struct authority *authority, const char *holder)
                                    "%s keeps its secret. Each node applies the new prefixes once it is set up.", name)
                 : authority_format(authority, "%s already has a token. For a new secret, use baton bundle rotate.",
                                    name);
-        return prefixes == NULL || tokens_prune(authority);
+        return prefixes == nullptr || tokens_prune(authority);
     }
     if (!authority_check_name(authority, name)) {
         return false;
@@ -155,25 +155,25 @@ bool authority_add_host(struct authority *authority)
 {
     const struct authority_request *request = authority->request;
     const char *name = request->words[0];
-    if (json_object_get(authority->nodes, name) != NULL) {
+    if (json_object_get(authority->nodes, name) != nullptr) {
         return authority_fail(
             authority, EXIT_USAGE,
             "%s.bundle belongs to the node: for its jobs, run baton bundle add-host %s %s-jobs --holder %s", name,
             request->directory, name, name);
     }
-    const char *holder = request->holder != NULL ? request->holder : name;
+    const char *holder = request->holder != nullptr ? request->holder : name;
     return authority_check_syntax(authority, holder) && token_add(authority, holder);
 }
 
 bool authority_add_reader(struct authority *authority)
 {
-    return token_add(authority, NULL);
+    return token_add(authority, nullptr);
 }
 
 static json_t *token_find(struct authority *authority)
 {
     json_t *token = json_object_get(authority->tokens, authority->request->words[0]);
-    if (token == NULL) {
+    if (token == nullptr) {
         (void)authority_fail(authority, EXIT_REFUSED, "there is no token %s: see baton bundle list",
                              authority->request->words[0]);
     }
@@ -191,7 +191,7 @@ bool authority_import_tokens(struct authority *authority, const json_t *lines)
     for (size_t i = 0; i < json_array_size(lines); i++) {
         const json_t *line = json_array_get(lines, i);
         const char *name = state_text(line, "name");
-        if (json_object_get(authority->tokens, name) == NULL) {
+        if (json_object_get(authority->tokens, name) == nullptr) {
             if (!authority_check_name(authority, name)) {
                 return false;
             }
@@ -204,7 +204,7 @@ bool authority_import_tokens(struct authority *authority, const json_t *lines)
         int64_t end_s = authority->now_s + (int64_t)(authority->request->grace_ms / 1000);
         const char *expires = state_text(line, "expires");
         struct tm fields = {0};
-        if (expires != NULL && strptime(expires, "%Y-%m-%dT%H:%M:%SZ", &fields) != NULL && timegm(&fields) < end_s) {
+        if (expires != nullptr && strptime(expires, "%Y-%m-%dT%H:%M:%SZ", &fields) != nullptr && timegm(&fields) < end_s) {
             end_s = timegm(&fields);
         }
         state_set(json_object_get(token, "retired"), state_text(line, "digest"), json_integer(end_s));
@@ -215,7 +215,7 @@ bool authority_import_tokens(struct authority *authority, const json_t *lines)
 bool authority_rotate(struct authority *authority)
 {
     json_t *token = token_find(authority);
-    if (token == NULL || !grace_check(authority)) {
+    if (token == nullptr || !grace_check(authority)) {
         return false;
     }
     int64_t grace_s = (int64_t)(authority->request->grace_ms / 1000);
@@ -233,8 +233,8 @@ bool authority_rotate(struct authority *authority)
     /* The prepared next secret, if any, becomes the current one, except with --grace 0. That option is used after a
      * leak, which may include the prepared secret, so a fresh one is created. */
     json_t *next = json_object_get(token, "next");
-    state_set(token, "secret", next != NULL && grace_s > 0 ? json_incref(next) : secret_create());
-    state_set(token, "next", next != NULL ? secret_create() : NULL);
+    state_set(token, "secret", next != nullptr && grace_s > 0 ? json_incref(next) : secret_create());
+    state_set(token, "next", next != nullptr ? secret_create() : nullptr);
     authority->advice =
         grace_s == 0 ? "Each node rejects the old secrets once it is set up."
                      : authority_format(authority, "The previous secret works until %s: finish the setups before then.",
@@ -246,16 +246,16 @@ bool authority_revoke(struct authority *authority)
 {
     const char *name = authority->request->words[0];
     const json_t *token = token_find(authority);
-    if (token == NULL) {
+    if (token == nullptr) {
         return false;
     }
-    if (state_text(token, "holder") == NULL && !text_is_same(state_text(token, "kind"), "reader")) {
+    if (state_text(token, "holder") == nullptr && !text_is_same(state_text(token, "kind"), "reader")) {
         return authority_fail(authority, EXIT_REFUSED,
                               "the token %s is built in: end its secret with baton bundle rotate %s %s --grace 0", name,
                               authority->request->directory, name);
     }
     bool is_deleted = authority_delete_bundle(authority, name);
-    state_set(authority->tokens, name, NULL);
+    state_set(authority->tokens, name, nullptr);
     authority->advice = "Each node rejects the token once it is set up.";
     return is_deleted;
 }

@@ -26,27 +26,27 @@ static json_t *body_of(struct request *request, const struct wanted *wanted)
 {
     char instant[CLOCK_TEXT_BYTES];
     const char *occurrence = occurrence_expand(wanted->occurrence, instant);
-    occurrence = occurrence != NULL ? occurrence : wanted->occurrence; /* the service refuses an unknown keyword */
+    occurrence = occurrence != nullptr ? occurrence : wanted->occurrence; /* the service refuses an unknown keyword */
     /* The service takes a holder whose grant is not provisional for a script, which may outlive its lock. The field is
      * sent all the same, because the response then has the notes that `warn` prints. */
     json_t *body = json_pack("{s:s, s:s*, s:b}", "holder", baton_holder(request->client), "occurrence", occurrence,
                              "provisional", false);
-    if (body == NULL) {
+    if (body == nullptr) {
         command_complain("--holder and --occurrence are printable ASCII without blanks");
-        return NULL;
+        return nullptr;
     }
     request_set_number(body, "ttl_ms", wanted->ttl_ms);
     request_set_number(body, "estimated_duration_ms", wanted->estimate_ms);
     request_set_number(body, "wait_ms", wanted->wait_ms);
-    if (wanted->metadata != NULL) {
+    if (wanted->metadata != nullptr) {
         json_error_t error;
         json_t *metadata = json_loads(wanted->metadata, JSON_REJECT_DUPLICATES, &error);
         if (!json_is_object(metadata)) {
             command_complain("--metadata requires a JSON object such as {\"pid\": 4711}%s%s",
-                             metadata == NULL ? ": " : "", metadata == NULL ? error.text : "");
+                             metadata == nullptr ? ": " : "", metadata == nullptr ? error.text : "");
             json_decref(metadata);
             json_decref(body);
-            return NULL;
+            return nullptr;
         }
         json_object_set_new(body, "metadata", metadata);
     }
@@ -59,8 +59,8 @@ static void give_back(struct request *request, const char *schedule, const char 
 {
     char *path =
         request_query(request_query(request_path("/locks/", schedule, ""), "token", token), "outcome", "abandoned");
-    (void)baton_call(request->client, &(struct baton_call){.method = "DELETE", .path = path, .may_repeat = true}, NULL,
-                     NULL);
+    (void)baton_call(request->client, &(struct baton_call){.method = "DELETE", .path = path, .may_repeat = true}, nullptr,
+                     nullptr);
     free(path);
 }
 
@@ -85,7 +85,7 @@ static void warn(struct request *request, const struct baton_request *asked, str
 {
     char warning[OCCURRENCE_WARNING_BYTES];
     acquire_read_facts(reply);
-    acquire_each_warning(asked, reply, print_warning, NULL);
+    acquire_each_warning(asked, reply, print_warning, nullptr);
     uint64_t age_ms = occurrence_own_run_age_ms(reply->response, baton_holder(request->client));
     if (occurrence_is_too_coarse(asked->occurrence, age_ms, warning)) {
         command_complain("warning: schedule %s: %s", asked->schedule, warning);
@@ -106,14 +106,14 @@ static json_t *ask(struct request *request, const struct baton_request *asked, j
         return reply.response;
     }
     json_decref(reply.response);
-    return NULL;
+    return nullptr;
 }
 
 static void acquire(struct request *request, const char *schedule, const struct wanted *wanted, json_t *body)
 {
     /* The random idempotency key. All retries use it, so that a retry recovers a grant whose response was lost. */
     char drawn[RANDOM_KEY_BYTES];
-    if (wanted->key == NULL && !random_key(drawn)) {
+    if (wanted->key == nullptr && !random_key(drawn)) {
         command_complain(RANDOM_KEY_FAILED);
         request_fail(request, EXIT_UNAVAILABLE);
         return;
@@ -122,10 +122,10 @@ static void acquire(struct request *request, const char *schedule, const struct 
     const struct baton_request asked = {.schedule = schedule,
                                         .occurrence = wanted->occurrence,
                                         .wait_ms = waits ? wanted->wait_ms : 0,
-                                        .idempotency_key = wanted->key != NULL ? wanted->key : drawn};
+                                        .idempotency_key = wanted->key != nullptr ? wanted->key : drawn};
     json_t *lock = ask(request, &asked, body);
     const json_t *number = json_object_get(lock, "token");
-    if (lock != NULL && (!json_is_integer(number) || json_integer_value(number) <= 0)) {
+    if (lock != nullptr && (!json_is_integer(number) || json_integer_value(number) <= 0)) {
         command_complain("the response has no token: check --endpoint");
         request_fail(request, EXIT_UNAVAILABLE);
     }
@@ -138,15 +138,15 @@ static void acquire(struct request *request, const char *schedule, const struct 
     json_t *renewed = renew(request, schedule, lock);
     json_decref(lock);
     lock = renewed;
-    if (lock != NULL && request->common.json) {
+    if (lock != nullptr && request->common.json) {
         output_json(&request->output, lock);
-    } else if (lock != NULL) {
+    } else if (lock != nullptr) {
         (void)fprintf(request->output.file, "%s\n", token);
     }
-    bool is_told = output_flush(&request->output) && lock != NULL;
+    bool is_told = output_flush(&request->output) && lock != nullptr;
     /* Release the lock if the script did not get its token. With --key, the lock is kept instead, because the script
      * can get it by repeating the command. */
-    if (!is_told && wanted->key == NULL) {
+    if (!is_told && wanted->key == nullptr) {
         give_back(request, schedule, token);
     }
     json_decref(lock);
@@ -181,7 +181,7 @@ int command_acquire(int argc, char **argv)
     };
     if (request_open(&request, &usage, argc, argv)) {
         json_t *body = body_of(&request, &wanted);
-        if (body == NULL) {
+        if (body == nullptr) {
             request_fail(&request, EXIT_USAGE);
         } else {
             acquire(&request, request.arguments.list[0], &wanted, body);

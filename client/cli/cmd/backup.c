@@ -46,14 +46,14 @@ static FILE *temporary_open(const char *directory)
 {
     static const int stops[] = {SIGHUP, SIGINT, SIGTERM};
     (void)snprintf(temporary, sizeof temporary, "%s/.baton-XXXXXX", directory);
-    for (size_t i = 0; i < sizeof stops / sizeof stops[0]; i++) {
+    for (size_t i = 0; i < _Countof(stops); i++) {
         if (signal(stops[i], remove_and_die) == SIG_IGN) { /* an ignored signal stays ignored, as under nohup */
             (void)signal(stops[i], SIG_IGN);
         }
     }
     (void)signal(SIGXFSZ, SIG_IGN);
     int file = mkostemp(temporary, O_CLOEXEC);
-    return file >= 0 ? system_require(fdopen(file, "w")) : NULL;
+    return file >= 0 ? system_require(fdopen(file, "w")) : nullptr;
 }
 
 static bool download_append(void *context, const char *bytes, size_t len)
@@ -63,7 +63,7 @@ static bool download_append(void *context, const char *bytes, size_t len)
         download->write_error = errno;
         return false;
     }
-    while (len > 0 && download->fault == NULL) {
+    while (len > 0 && download->fault == nullptr) {
         size_t missing = backup_checker_part_bytes(&download->checker) - download->part_len;
         size_t n = MIN(len, missing);
         memcpy(download->part + download->part_len, bytes, n);
@@ -75,7 +75,7 @@ static bool download_append(void *context, const char *bytes, size_t len)
             download->part_len = 0;
         }
     }
-    return download->fault == NULL;
+    return download->fault == nullptr;
 }
 
 /* Downloads until one backup is complete and valid. It makes at most one attempt per endpoint, and starts each attempt
@@ -93,19 +93,19 @@ static bool download_run(struct download *download, struct request *request, con
             return false;
         }
         client->current = (first + i) % client->n_endpoints;
-        (void)baton_call_stream(client, route, NULL, download_append, download, &result);
+        (void)baton_call_stream(client, route, nullptr, download_append, download, &result);
         if (download->write_error != 0) {
             return false;
         }
-        if (download->fault == NULL && download->checker.next == BACKUP_AT_END) {
+        if (download->fault == nullptr && download->checker.next == BACKUP_AT_END) {
             return true;
         }
         if (result.http_status / 100 != 2) {
-            request_report_error(request, &result, NULL);
+            request_report_error(request, &result, nullptr);
             return false;
         }
         command_complain("discarded a download at offset %" PRIu64 ": %s", download->checker.bytes,
-                         download->fault != NULL ? download->fault : "the backup is truncated");
+                         download->fault != nullptr ? download->fault : "the backup is truncated");
     }
     command_complain("no node returned a complete backup: check the nodes' logs and any proxy, and try again");
     request_fail(request, EXIT_UNAVAILABLE);
@@ -129,7 +129,7 @@ static void backup_save(struct request *request, const char *path, const char *r
     (void)snprintf(copy, sizeof copy, "%s", path);
     const char *directory = dirname(copy);
     struct download download = {.file = temporary_open(directory)};
-    if (download.file == NULL) {
+    if (download.file == nullptr) {
         (void)system_fail("create a file in", directory);
         request_fail(request, EXIT_OUTPUT);
         return;
@@ -152,7 +152,7 @@ static void backup_save(struct request *request, const char *path, const char *r
     directory_sync(directory);
     request_print(request,
                   json_pack("{s:o?, s:I}", "file", json_string(path), "bytes", (json_int_t)download.checker.bytes),
-                  NULL);
+                  nullptr);
 }
 
 int command_backup(int argc, char **argv)
@@ -160,7 +160,7 @@ int command_backup(int argc, char **argv)
     struct request request;
     bool is_stale = false;
     const struct option_entry options[] = {
-        {"stale", 0, NULL, "accept a node's own state, which needs no leader but may lack the last changes",
+        {"stale", 0, nullptr, "accept a node's own state, which needs no leader but may lack the last changes",
          .flag = &is_stale},
         {0},
     };
@@ -185,7 +185,7 @@ int command_backup(int argc, char **argv)
         return request_close(&request);
     }
     char target[PATH_MAX]; /* if FILE is a symbolic link, its target is replaced and the link stays */
-    backup_save(&request, realpath(name, target) != NULL ? target : name,
+    backup_save(&request, realpath(name, target) != nullptr ? target : name,
                 is_stale ? "/cluster/backup?consistency=stale" : "/cluster/backup");
     return request_close(&request);
 }

@@ -26,16 +26,16 @@ struct verb {
 
 static int request_run(struct authority_request request, authority_change *change, const char *from)
 {
-    if (change == authority_replace_ca && from == NULL && (request.word_count > 0 || request.grace_ms != GRACE_MS)) {
+    if (change == authority_replace_ca && from == nullptr && (request.word_count > 0 || request.grace_ms != GRACE_MS)) {
         command_complain("NAME=HOST and --grace need --from: see baton bundle replace-ca --help");
         return EXIT_USAGE;
     }
-    json_t *origin = from != NULL ? setup_describe_node(from) : NULL;
-    if (from != NULL && origin == NULL) {
+    json_t *origin = from != nullptr ? setup_describe_node(from) : nullptr;
+    if (from != nullptr && origin == nullptr) {
         return EXIT_OUTPUT;
     }
     request.origin = origin;
-    request.creates = change == authority_init || origin != NULL;
+    request.creates = change == authority_init || origin != nullptr;
     int code = authority_run(&request, change);
     json_decref(origin);
     return code;
@@ -44,7 +44,7 @@ static int request_run(struct authority_request request, authority_change *chang
 static int verb_run(const struct verb *verb, int argc, char **argv)
 {
     struct authority_request request = {.days = OPTION_ABSENT, .grace_ms = GRACE_MS};
-    const char *from = NULL;
+    const char *from = nullptr;
     struct option_entry options[7] = {0};
     int count = 0;
     if (verb->options & WITH_RECEIVER) {
@@ -267,7 +267,7 @@ int command_bundle(int argc, char **argv)
         {"rotate", "give a token a new secret", bundle_rotate},
         {"revoke", "delete the token of a host or a reader", bundle_revoke},
         {"set-receiver", "change where notifications go", bundle_set_receiver},
-        {NULL, NULL, NULL},
+        {nullptr, nullptr, nullptr},
     };
     return command_dispatch("baton bundle", commands, argc, argv);
 }

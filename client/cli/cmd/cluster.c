@@ -20,7 +20,7 @@ static const struct show_field health_fields[] = {
     {"version", "version", SHOW_TEXT, false},
     {"up for", "uptime_ms", SHOW_TIME, false},
     {"reasons", "reasons", SHOW_WORDS, false},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 int command_health(int argc, char **argv)
@@ -40,11 +40,11 @@ int command_health(int argc, char **argv)
     if (!request_connect(&request)) {
         return request_close(&request);
     }
-    json_t *health = NULL;
+    json_t *health = nullptr;
     struct baton_result result;
     enum baton_status status = health_ask(request.client, &health, &result);
-    if (health == NULL) {
-        request_report_error(&request, &result, NULL);
+    if (health == nullptr) {
+        request_report_error(&request, &result, nullptr);
     }
     /* This field is meant for `baton notify`. It is left out here because scripts may compare this command's output. */
     (void)json_object_del(health, "certificate_expires_at");
@@ -67,7 +67,7 @@ static bool nodes_include(const json_t *nodes, const json_t *member)
         const char *address = strstr(result_string(node, "endpoint"), "://");
         if (json_is_object(health)
                 ? result_has_string(health, "node", result_string(member, "name"))
-                : result_has_string(member, "http", address != NULL ? address + 3 : result_string(node, "endpoint"))) {
+                : result_has_string(member, "http", address != nullptr ? address + 3 : result_string(node, "endpoint"))) {
             return true;
         }
     }
@@ -88,8 +88,8 @@ static json_t *member_row(const json_t *view, const json_t *member)
     bool has_lag = is_reachable && result_number(view, "commit_index", &committed) &&
                    result_number(member, "match_index", &matched);
     return json_pack("{s:s, s:s?, s:s, s:o?, s:O?, s:s}", "node", result_string(member, "name"), "role",
-                     is_reachable ? role : NULL, "status", is_reachable ? "reachable" : "unreachable", "lag",
-                     has_lag ? json_integer(committed > matched ? (json_int_t)(committed - matched) : 0) : NULL,
+                     is_reachable ? role : nullptr, "status", is_reachable ? "reachable" : "unreachable", "lag",
+                     has_lag ? json_integer(committed > matched ? (json_int_t)(committed - matched) : 0) : nullptr,
                      "version", json_object_get(member, "version"), "endpoint", result_string(member, "http"));
 }
 
@@ -136,7 +136,7 @@ static void hosts_print(struct request *request, const json_t *hosts)
         {"NODE", "node", SHOW_TEXT, false},
         {"HOST", "host", SHOW_TEXT, false},
         {"REBOOTING", "rebooting", SHOW_FLAG, false},
-        {NULL, NULL, SHOW_TEXT, false},
+        {nullptr, nullptr, SHOW_TEXT, false},
     };
     (void)fputc('\n', request->output.file);
     struct table *table = show_table(&request->output, fields);
@@ -152,14 +152,14 @@ static void cluster_print(struct request *request, const json_t *cluster)
         {"leader", "leader", SHOW_TEXT, false},
         {"term", "term", SHOW_NUMBER, false},
         {"members", "members", SHOW_WORDS, false},
-        {NULL, NULL, SHOW_TEXT, false},
+        {nullptr, nullptr, SHOW_TEXT, false},
     };
     static const struct show_field fields[] = {
         {"NODE", "node", SHOW_TEXT, false},        {"ROLE", "role", SHOW_TEXT, false},
         {"STATUS", "status", SHOW_OUTCOME, false}, {"TERM", "term", SHOW_NUMBER, false},
         {"LAG", "lag", SHOW_NUMBER, false},        {"VERSION", "version", SHOW_TEXT, false},
         {"UP", "uptime_ms", SHOW_TIME, false},     {"ENDPOINT", "endpoint", SHOW_TEXT, false},
-        {"REASONS", "reasons", SHOW_WORDS, false}, {NULL, NULL, SHOW_TEXT, false},
+        {"REASONS", "reasons", SHOW_WORDS, false}, {nullptr, nullptr, SHOW_TEXT, false},
     };
     if (request->output.is_terminal) { /* a pipe gets only the table's rows, so that all lines are alike */
         show_record(&request->output, head, cluster);
@@ -170,7 +170,7 @@ static void cluster_print(struct request *request, const json_t *cluster)
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const json_t *node = json_array_get(nodes, i);
         json_t *row = json_copy(json_object_get(node, "health"));
-        if (row == NULL || json_is_null(row)) {
+        if (row == nullptr || json_is_null(row)) {
             json_decref(row);
             row = json_pack("{s:s, s:[O]}", "status", "unreachable", "reasons", json_object_get(node, "error"));
         }
@@ -184,7 +184,7 @@ static void cluster_print(struct request *request, const json_t *cluster)
         show_row(table, &request->output, fields, json_array_get(others, i));
     }
     table_close(table);
-    if (request->output.is_terminal && json_object_get(cluster, "hosts") != NULL) {
+    if (request->output.is_terminal && json_object_get(cluster, "hosts") != nullptr) {
         hosts_print(request, json_object_get(cluster, "hosts"));
     }
 }
@@ -205,18 +205,18 @@ int command_cluster(int argc, char **argv)
     }
     bool can_serve = false;
     json_t *cluster = health_of_cluster(&request, &can_serve);
-    if (cluster != NULL && json_array_size(json_object_get(cluster, "members")) > 1) {
+    if (cluster != nullptr && json_array_size(json_object_get(cluster, "members")) > 1) {
         health_limit_timeout(&request.common);
         json_t *view =
-            request_connect(&request) ? request_peek(request.client, request_path("/cluster", "", "")) : NULL;
+            request_connect(&request) ? request_peek(request.client, request_path("/cluster", "", "")) : nullptr;
         cluster_add_other_members(cluster, view);
         cluster_add_hosts(cluster, view);
         json_decref(view);
     }
-    if (cluster != NULL && !request.common.json) {
+    if (cluster != nullptr && !request.common.json) {
         cluster_print(&request, cluster);
     }
-    request_print(&request, cluster, NULL);
+    request_print(&request, cluster, nullptr);
     if (request.code == 0 && !can_serve) {
         command_complain("no node can serve requests: check the reasons and the endpoints");
         request_fail(&request, EXIT_UNAVAILABLE);

@@ -11,15 +11,15 @@
 
 static void print_commands(const char *program, const struct command *table)
 {
-    bool top = strchr(program, ' ') == NULL;
+    bool top = strchr(program, ' ') == nullptr;
     if (top) {
         printf("baton %s: client of a replicated lock service for scheduled jobs\n\n", baton_version());
     }
-    printf("usage: %s COMMAND [options]\n%s", program, table->run != NULL ? "\ncommands:\n" : "");
-    for (; table->name != NULL; table++) {
-        if (table->run == NULL) {
+    printf("usage: %s COMMAND [options]\n%s", program, table->run != nullptr ? "\ncommands:\n" : "");
+    for (; table->name != nullptr; table++) {
+        if (table->run == nullptr) {
             printf("\n%s:\n", table->summary);
-        } else if (table->summary != NULL) {
+        } else if (table->summary != nullptr) {
             printf("  %-12s %s\n", table->name, table->summary);
         }
     }
@@ -36,18 +36,18 @@ static void print_commands(const char *program, const struct command *table)
 static int complain_unknown(const char *program, const struct command *table, const char *name)
 {
     enum { MOST = 64 };
-    const char *names[MOST + 1] = {NULL};
-    for (int n = 0; n < MOST && table->name != NULL; table++) {
-        if (table->run != NULL) {
+    const char *names[MOST + 1] = {nullptr};
+    for (int n = 0; n < MOST && table->name != nullptr; table++) {
+        if (table->run != nullptr) {
             names[n++] = table->name;
         }
     }
     const char *nearest = options_hint_typo(name + strspn(name, "-"), names);
     const char *meant = synonym_find(program, name);
     const char *what = name[0] == '-' ? "option" : "command";
-    if (meant != NULL) {
+    if (meant != nullptr) {
         command_complain("there is no %s \"%.200s\": did you mean %s? (see %s --help)", what, name, meant, program);
-    } else if (nearest != NULL) {
+    } else if (nearest != nullptr) {
         command_complain("there is no %s \"%.200s\": did you mean %s %s? (see %s --help)", what, name, program, nearest,
                          program);
     } else {
@@ -81,14 +81,14 @@ int command_dispatch(const char *program, const struct command *table, int argc,
         print_commands(program, table);
         return EXIT_DONE;
     }
-    if (strcmp(name, "--version") == 0 && strchr(program, ' ') == NULL) {
+    if (strcmp(name, "--version") == 0 && strchr(program, ' ') == nullptr) {
         printf("baton %s\n", baton_version());
         return EXIT_DONE;
     }
-    for (const struct command *command = table; command->name != NULL; command++) {
-        if (command->run != NULL && strcmp(command->name, argv[1 + asks_help]) == 0) {
+    for (const struct command *command = table; command->name != nullptr; command++) {
+        if (command->run != nullptr && strcmp(command->name, argv[1 + asks_help]) == 0) {
             char option[] = "--help";
-            char *help[] = {argv[1 + asks_help], option, NULL};
+            char *help[] = {argv[1 + asks_help], option, nullptr};
             return asks_help ? command->run(2, help) : command->run(argc - 1, argv + 1);
         }
     }

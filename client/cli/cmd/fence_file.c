@@ -55,12 +55,12 @@ static void ignore(int number)
 static void alarm_set(uint64_t ms)
 {
     struct sigaction action = {.sa_handler = ignore}; /* no SA_RESTART, so that `flock` fails with EINTR */
-    (void)sigaction(SIGALRM, &action, NULL);
+    (void)sigaction(SIGALRM, &action, nullptr);
     struct itimerval timer = {
         .it_value = {.tv_sec = (time_t)(ms / 1000), .tv_usec = (suseconds_t)(ms % 1000 * 1000)},
         .it_interval = {.tv_usec = 20000},
     };
-    (void)setitimer(ITIMER_REAL, ms != 0 ? &timer : &(struct itimerval){0}, NULL);
+    (void)setitimer(ITIMER_REAL, ms != 0 ? &timer : &(struct itimerval){0}, nullptr);
 }
 
 /* ---- the fence file ---- */
@@ -146,7 +146,7 @@ static bool read_token(struct fence *fence, uint64_t *token)
     }
     line[len] = 0;
     size_t digits = strspn(line, "0123456789");
-    uint64_t value = strtoull(line, NULL, 10);
+    uint64_t value = strtoull(line, nullptr, 10);
     if (digits == 0 || value >> 53 != 0 || (size_t)len != digits + 1 || line[digits] != '\n') {
         const char *what = len == 0            ? "it is empty"
                            : len == LINE_BYTES ? "it is too long"
@@ -196,7 +196,7 @@ static bool replace(struct fence *fence, uint64_t token)
 static bool prepare(struct fence *fence, const char *path)
 {
     char resolved[PATH_MAX];
-    bool is_there = realpath(path, resolved) != NULL;
+    bool is_there = realpath(path, resolved) != nullptr;
     if (!is_there && errno != ENOENT) {
         return trouble(fence, "can't find %s: %s", path, strerror(errno));
     }

@@ -15,7 +15,7 @@ static const struct show_field terminal_fields[] = {
     {"EXIT", "exit_code", SHOW_NUMBER, false},
     {"NOTE", "note", SHOW_TEXT, false},
     {"MESSAGE", "message", SHOW_TEXT, true},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 static const struct show_field round_fields[] = {
@@ -24,7 +24,7 @@ static const struct show_field round_fields[] = {
     {"HOSTS", "text", SHOW_TEXT, false},
     {"NOTE", "note", SHOW_TEXT, false},
     {"MESSAGE", "message", SHOW_TEXT, true},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 enum { COLUMNS_WITHOUT_LINK = 15 };
@@ -46,7 +46,7 @@ static const struct show_field pipe_fields[] = {
     {"ENDED", "ended_at", SHOW_INSTANT, false},
     {"MESSAGE", "message", SHOW_TEXT, false},
     {"LINK", "link", SHOW_TEXT, false},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 static const char firings_about[] =
@@ -81,7 +81,7 @@ static void reruns_link(json_t *firings)
         const char *original = result_string(firing, "rerun_of");
         if (original[0] == 0) {
             (void)json_object_set(firing, "rerun", json_object_get(reruns, result_string(firing, "planned_at")));
-        } else if (json_object_get(reruns, original) == NULL) {
+        } else if (json_object_get(reruns, original) == nullptr) {
             (void)json_object_set(reruns, original, json_object_get(firing, "occurrence"));
         }
     }
@@ -92,14 +92,14 @@ static void firings_print(struct request *request, const char *id, uint64_t limi
 {
     json_t *response = rolling_firings(request, id, limit, true);
     json_t *firings = json_object_get(response, "firings");
-    bool has_rounds = json_object_get(json_array_get(firings, 0), "text") != NULL;
+    bool has_rounds = json_object_get(json_array_get(firings, 0), "text") != nullptr;
     bool is_terminal = request->output.is_terminal;
     const struct show_field *shown = has_rounds ? round_fields : terminal_fields;
     const struct list_layout layout = {.fields = is_terminal ? shown : pipe_fields,
                                        .none = "no firings are recorded (see baton schedule get for the timetable)",
                                        .base_columns = is_terminal ? 0 : COLUMNS_WITHOUT_LINK,
                                        .summarize = firing_summary};
-    if (response != NULL && json_array_size(firings) == 0) {
+    if (response != nullptr && json_array_size(firings) == 0) {
         suggest_warn(request->client, &collection_jobs, id);
     }
     reruns_link(firings);

@@ -11,19 +11,19 @@
 static const struct show_field record_fields[] = {
     {"scope", "scope", SHOW_TEXT, false},       {"reason", "reason", SHOW_TEXT, false},
     {"by", "actor", SHOW_TEXT, false},          {"left", "remaining_ms", SHOW_TIME, false},
-    {"until", "expires_at", SHOW_ZONED, false}, {NULL, NULL, SHOW_TEXT, false},
+    {"until", "expires_at", SHOW_ZONED, false}, {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 static const struct show_field list_fields[] = {
     {"SCOPE", "scope", SHOW_TEXT, false},       {"LEFT", "remaining_ms", SHOW_TIME, false},
     {"UNTIL", "expires_at", SHOW_ZONED, false}, {"BY", "actor", SHOW_TEXT, true},
-    {"REASON", "reason", SHOW_TEXT, true},      {NULL, NULL, SHOW_TEXT, false},
+    {"REASON", "reason", SHOW_TEXT, true},      {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 static const struct show_field planned_fields[] = {
     {"PLANNED", "scope", SHOW_TEXT, false},     {"FROM", "starts_at", SHOW_ZONED, false},
     {"UNTIL", "expires_at", SHOW_ZONED, false}, {"BY", "actor", SHOW_TEXT, true},
-    {"REASON", "reason", SHOW_REMARK, true},    {NULL, NULL, SHOW_TEXT, false},
+    {"REASON", "reason", SHOW_REMARK, true},    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 struct freeze {
@@ -35,7 +35,7 @@ struct freeze {
 static void freeze(struct request *request, const char *scope, const struct freeze *freeze)
 {
     json_t *body = actor_body(request, freeze->actor, freeze->reason);
-    if (body != NULL) {
+    if (body != nullptr) {
         request_set_number(body, "ttl_ms", freeze->ttl_ms);
         request_record(request, "PUT", request_path("/freezes/", scope, ""), body, record_fields);
     }
@@ -121,7 +121,7 @@ int command_freezes(int argc, char **argv)
     struct request request;
     bool only_planned = false;
     const struct option_entry options[] = {
-        {"planned", 0, NULL, "list only the planned pauses, earliest first", .flag = &only_planned},
+        {"planned", 0, nullptr, "list only the planned pauses, earliest first", .flag = &only_planned},
         {0},
     };
     const struct usage usage = {

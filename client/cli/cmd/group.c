@@ -5,13 +5,13 @@
 static const struct show_field record_fields[] = {
     {"group", "name", SHOW_TEXT, false},  {"slots", "slots", SHOW_NUMBER, false},
     {"held", "held", SHOW_NUMBER, false}, {"schedules", "schedules", SHOW_NUMBER, false},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 static const struct show_field list_fields[] = {
     {"GROUP", "name", SHOW_TEXT, false},  {"SLOTS", "slots", SHOW_NUMBER, false},
     {"HELD", "held", SHOW_NUMBER, false}, {"JOBS", "schedules", SHOW_NUMBER, false},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 static int group_set(int argc, char **argv)
@@ -87,7 +87,7 @@ int command_group(int argc, char **argv)
         {"get", "show a group", group_get},
         {"list", "list groups", group_list},
         {"rm", "remove a group", group_rm},
-        {NULL, NULL, NULL},
+        {nullptr, nullptr, nullptr},
     };
     return command_dispatch("baton group", commands, argc, argv);
 }

@@ -8,7 +8,7 @@ int command_host(int argc, char **argv)
 {
     static const struct command commands[] = {
         {"rm", "forget a host that is stopped or down", fleet_host_rm},
-        {NULL, NULL, NULL},
+        {nullptr, nullptr, nullptr},
     };
     return command_dispatch("baton host", commands, argc, argv);
 }

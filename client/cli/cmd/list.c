@@ -28,7 +28,7 @@ static void holders_print(struct request *request, struct table *table, const js
         {"occurrence ", "occurrence", SHOW_TEXT, ""},
         {"attempt ", "attempt", SHOW_NUMBER, ""},
         {"being revoked: ", "revoking", SHOW_FLAG, ""},
-        {NULL, NULL, SHOW_TEXT, NULL},
+        {nullptr, nullptr, SHOW_TEXT, nullptr},
     };
     for (size_t i = 0; i < json_array_size(holders); i++) {
         char text[2048];
@@ -43,7 +43,7 @@ static void holders_print(struct request *request, struct table *table, const js
 static json_t *run_summary(const struct output *output, json_t *run)
 {
     static const struct part parts[] = {
-        {"", "outcome", SHOW_OUTCOME, ""}, {"", "unreported", SHOW_UNREPORTED, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+        {"", "outcome", SHOW_OUTCOME, ""}, {"", "unreported", SHOW_UNREPORTED, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
     if (!output->is_terminal || !show_was_left_to_expire(run)) {
         return json_incref(run);
     }
@@ -69,7 +69,7 @@ static void last_run_print(struct request *request, struct table *table, json_t 
         {"because: ", "reason", SHOW_TEXT, ""},
         {"exit code ", "exit_code", SHOW_NUMBER, ""},
         {"message: ", "message", SHOW_TEXT, ""},
-        {NULL, NULL, SHOW_TEXT, NULL},
+        {nullptr, nullptr, SHOW_TEXT, nullptr},
     };
     static const struct show_field outcome = {"", "outcome", SHOW_OUTCOME, false};
     char text[2048];
@@ -100,9 +100,9 @@ static void status_print(struct request *request, const json_t *status)
 static void unused_explain(const struct request *request, const char *id)
 {
     json_t *job = lookup_peek_job(request, id);
-    if (job == NULL) {
+    if (job == nullptr) {
         suggest_warn(request->client, &collection_jobs, id);
-    } else if (rolling_is_job(job) && strchr(id, '@') == NULL) {
+    } else if (rolling_is_job(job) && strchr(id, '@') == nullptr) {
         command_complain("each host of this job has its own lock, %s@HOST: see baton status %s", id, id);
     }
     json_decref(job);
@@ -116,13 +116,13 @@ int command_show(int argc, char **argv)
                                 .about = "Shows who has a lock, its number of waiters and its last run.",
                                 .example = "baton show nightly"};
     if (request_open(&request, &usage, argc, argv)) {
-        json_t *status = request_fetch(&request, "GET", request_path("/locks/", request.arguments.list[0], ""), NULL);
-        if (status != NULL && request.common.json) {
+        json_t *status = request_fetch(&request, "GET", request_path("/locks/", request.arguments.list[0], ""), nullptr);
+        if (status != nullptr && request.common.json) {
             output_json(&request.output, status);
-        } else if (status != NULL) {
+        } else if (status != nullptr) {
             status_print(&request, status);
         }
-        if (status != NULL && !field_flag(status, "held") && !json_is_object(json_object_get(status, "last_run"))) {
+        if (status != nullptr && !field_flag(status, "held") && !json_is_object(json_object_get(status, "last_run"))) {
             unused_explain(&request, request.arguments.list[0]);
         }
         json_decref(status);
@@ -136,13 +136,13 @@ static const struct show_field lock_fields[] = {
     {"SCHEDULE", "schedule_id", SHOW_TEXT, false}, {"HOLDER", "holder", SHOW_TEXT, false},
     {"TOKEN", "token", SHOW_NUMBER, false},        {"LEFT", "remaining_ms", SHOW_TIME, false},
     {"SINCE", "acquired_at", SHOW_INSTANT, false}, {"OCCURRENCE", "occurrence", SHOW_TEXT, true},
-    {"REVOKING", "revoking", SHOW_FLAG, false},    {NULL, NULL, SHOW_TEXT, false},
+    {"REVOKING", "revoking", SHOW_FLAG, false},    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 int command_list(int argc, char **argv)
 {
     struct request request;
-    const char *holder = NULL;
+    const char *holder = nullptr;
     const struct option_entry options[] = {
         {"held-by", 0, "NAME", "only the locks of this host", .text = &holder},
         {0},
@@ -175,7 +175,7 @@ static const struct show_field run_fields[] = {
     {"REASON", "reason", SHOW_TEXT, true},
     {"EXIT", "exit_code", SHOW_NUMBER, false},
     {"MESSAGE", "message", SHOW_TEXT, true},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 enum { BRIEF_COLUMNS = 10 };
@@ -183,7 +183,7 @@ enum { BRIEF_COLUMNS = 10 };
 static json_t *runs_read(struct request *request, const char *id, uint64_t limit)
 {
     return request_fetch(request, "GET", request_query_number(request_path("/schedules/", id, "/runs"), "limit", limit),
-                         NULL);
+                         nullptr);
 }
 
 /* Merges `more` into `runs`, and keeps the first `limit`. Both arrays are sorted by descending fencing token. */
@@ -239,7 +239,7 @@ int command_runs(int argc, char **argv)
     bool is_brief = false;
     const struct option_entry options[] = {
         {"limit", 'n', "N", "only the newest N", .number = &limit},
-        {"brief", 0, NULL, "leave out the exit code and the message", .flag = &is_brief},
+        {"brief", 0, nullptr, "leave out the exit code and the message", .flag = &is_brief},
         {0},
     };
     const struct usage usage = {

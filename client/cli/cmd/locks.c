@@ -47,7 +47,7 @@ int command_renew(int argc, char **argv)
             request_set_number(body, "ttl_ms", ttl_ms);
             char *path = request_path("/locks/", request.arguments.list[0], "/renew");
             baton_call_trust_endpoints(request.client);
-            request_record(&request, "POST", path, body, NULL);
+            request_record(&request, "POST", path, body, nullptr);
             json_decref(body);
         }
     }
@@ -99,7 +99,7 @@ int command_release(int argc, char **argv)
             request_fail(&request, EXIT_USAGE);
         } else {
             baton_call_trust_endpoints(request.client);
-            request_record(&request, "DELETE", release_path(&release), NULL, NULL);
+            request_record(&request, "DELETE", release_path(&release), nullptr, nullptr);
         }
     }
     return request_close(&request);
@@ -114,7 +114,7 @@ static const struct show_field revoked_fields[] = {
     {"STARTED", "acquired_at", SHOW_INSTANT, false},
     {"TOOK", "duration_ms", SHOW_TIME, false},
     {"OCCURRENCE", "occurrence", SHOW_TEXT, true},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 /* Whether the revoked `run` may be attempted again. Only a run with an occurrence may. The occurrence names the run's
@@ -123,7 +123,7 @@ static const struct show_field revoked_fields[] = {
 static bool is_retried(const struct request *request, const char *id, const json_t *run)
 {
     const char *occurrence = result_nonempty(result_string(run, "occurrence"));
-    if (occurrence == NULL) {
+    if (occurrence == nullptr) {
         return false;
     }
     json_t *policy = request_peek(request->client, request_path("/schedules/", id, ""));
@@ -142,7 +142,7 @@ static bool is_retried(const struct request *request, const char *id, const json
 
 static void successor_warn(const struct request *request, const char *id, const json_t *run)
 {
-    static const struct part expiry[] = {{" (within ", "remaining_ms", SHOW_TIME, ")"}, {NULL, NULL, SHOW_TEXT, NULL}};
+    static const struct part expiry[] = {{" (within ", "remaining_ms", SHOW_TIME, ")"}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
     json_t *lock = request_peek(request->client, request_path("/locks/", id, ""));
     char within[64];
     phrase(&request->output, expiry, result_find_holder(lock, (uint64_t)field_number(run, "token")), within,
@@ -162,9 +162,9 @@ static void revoked_print(struct request *request, json_t *response)
     const char *id = request->arguments.list[0];
     const json_t *run = json_array_get(json_object_get(response, "revoked"), 0);
     listing_print_response(request, json_incref(response), "revoked", &(struct list_layout){.fields = revoked_fields});
-    if (run != NULL) {
+    if (run != nullptr) {
         successor_warn(request, id, run);
-    } else if (response != NULL && !request->common.json) {
+    } else if (response != nullptr && !request->common.json) {
         char names[SUGGESTION_BYTES];
         (void)suggest_if_unknown(request->client, &collection_jobs, id, names);
         json_t *job = lookup_peek_job(request, id);
@@ -186,7 +186,7 @@ struct revocation {
 static void revoke(struct request *request, const char *schedule, json_int_t token, const struct revocation *revocation)
 {
     json_t *body = actor_body(request, revocation->actor, revocation->reason);
-    if (body == NULL) {
+    if (body == nullptr) {
         return;
     }
     json_object_set_new(body, "force", json_boolean(revocation->force));
@@ -210,7 +210,7 @@ int command_revoke(int argc, char **argv)
     const struct option_entry options[] = {
         REASON_OPTION(&revocation.reason),
         ACTOR_OPTION(&revocation.actor),
-        {"force", 0, NULL, "free the lock immediately; only if the job is certainly dead", .flag = &revocation.force},
+        {"force", 0, nullptr, "free the lock immediately; only if the job is certainly dead", .flag = &revocation.force},
         {0},
     };
     const struct usage usage = {

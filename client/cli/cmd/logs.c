@@ -54,7 +54,7 @@ static void consider(void *context, const struct archive_run *run)
     bool is_wanted =
         search->token != 0 ? run->token == search->token : logs_time_contains(&search->time, run->planned_s);
     bool is_of_same = search->directory == search->visited && strcmp(run->schedule, search->run.schedule) == 0;
-    if (is_wanted && (search->directory == NULL ||
+    if (is_wanted && (search->directory == nullptr ||
                       (is_of_same ? run->number > search->run.number : run->token > search->run.token))) {
         search->directory = search->visited;
         search->run = *run;
@@ -68,14 +68,14 @@ static bool find_file(struct search *search, uint64_t token)
 {
     const char *const directories[DIRECTORIES] = {search->own_directory, AGENT_DIRECTORY, CRON_DIRECTORY};
     search->token = token;
-    search->directory = NULL;
+    search->directory = nullptr;
     for (size_t i = search->own_directory[0] != 0 ? 0 : 1; i < DIRECTORIES; i++) {
         search->visited = directories[i];
         if (!archive_visit(directories[i], search->job, consider, search)) {
             search->denied = directories[i];
         }
     }
-    return search->directory != NULL;
+    return search->directory != nullptr;
 }
 
 /* Prints the file of `search->run`, and with --follow continues until the run ends. The writer keeps the file locked
@@ -97,7 +97,7 @@ static void print_file(struct search *search)
         if (!search->follows || idle == 2 || !output_flush(output) || !output_is_read(output)) {
             break;
         }
-        (void)poll(NULL, 0, FOLLOW_MS);
+        (void)poll(nullptr, 0, FOLLOW_MS);
     }
     if (len < 0) {
         command_complain("can't read the output in %s/output: %s", search->directory, strerror(errno));
@@ -132,7 +132,7 @@ static bool is_about_to_start(struct search *search, const json_t *firings)
 static json_t *read_ledger(struct search *search, const char *schedule, struct baton_result *result)
 {
     for (int polls = 1;; polls++) {
-        json_t *ledger = NULL;
+        json_t *ledger = nullptr;
         char *path = request_path("/schedules/", schedule, "/firings");
         uint64_t timeout_ms = search->request.common.timeout_ms;
         struct baton_call call = {.method = "GET",
@@ -146,7 +146,7 @@ static json_t *read_ledger(struct search *search, const char *schedule, struct b
             return ledger;
         }
         json_decref(ledger);
-        (void)poll(NULL, 0, START_POLL_MS);
+        (void)poll(nullptr, 0, START_POLL_MS);
     }
 }
 
@@ -179,22 +179,22 @@ static void print_location(const struct search *search, const json_t *firing)
 
 static bool is_elsewhere(const struct search *search, const json_t *firing)
 {
-    return firing != NULL && !result_has_string(firing, "holder", baton_holder(search->request.client));
+    return firing != nullptr && !result_has_string(firing, "holder", baton_holder(search->request.client));
 }
 
 static void explain_not_kept(const struct search *search)
 {
     bool has_own = search->own_directory[0] != 0;
-    if (search->kept_in != NULL) {
+    if (search->kept_in != nullptr) {
         command_complain(
             "this host has no output of %s for %s: it has not run it, keep_output has deleted it, or the disk was full",
-            search->job, search->time.text != NULL ? search->time.text : "the last firing");
-    } else if (search->denied == NULL) {
+            search->job, search->time.text != nullptr ? search->time.text : "the last firing");
+    } else if (search->denied == nullptr) {
         command_complain("this host has kept no output of %s%s%s in %s%s" AGENT_DIRECTORY " or " CRON_DIRECTORY
                          ": the job needs keep_output: N in the agent's file, and this command the agent's "
                          "STATE_DIRECTORY. Nothing is kept while the disk is full (see baton logs --help)",
-                         search->job, search->time.text != NULL ? " for " : "",
-                         search->time.text != NULL ? search->time.text : "", search->own_directory,
+                         search->job, search->time.text != nullptr ? " for " : "",
+                         search->time.text != nullptr ? search->time.text : "", search->own_directory,
                          has_own ? ", " : "");
     }
 }
@@ -205,8 +205,8 @@ static json_t *read_turns(struct search *search)
 {
     json_t *wanted = json_array();
     struct round_pages pages = {.request = &search->request, .job = search->job};
-    for (const json_t *rounds; json_array_size(wanted) == 0 && (rounds = round_pages_next(&pages)) != NULL;) {
-        for (size_t i = 0; i < json_array_size(rounds) && (search->time.text != NULL || json_array_size(wanted) == 0);
+    for (const json_t *rounds; json_array_size(wanted) == 0 && (rounds = round_pages_next(&pages)) != nullptr;) {
+        for (size_t i = 0; i < json_array_size(rounds) && (search->time.text != nullptr || json_array_size(wanted) == 0);
              i++) {
             const json_t *turns = json_object_get(json_array_get(rounds, i), "hosts");
             for (size_t k = 0; k < json_array_size(turns); k++) {
@@ -227,7 +227,7 @@ static json_t *read_turns(struct search *search)
  * that the caller explains why the output is missing here. */
 static size_t print_participants(const struct search *search, const json_t *firings)
 {
-    bool has_run_here = logs_time_select(&search->time, firings, baton_holder(search->request.client)) != NULL;
+    bool has_run_here = logs_time_select(&search->time, firings, baton_holder(search->request.client)) != nullptr;
     size_t count = 0;
     for (size_t i = 0; !has_run_here && i < json_array_size(firings) && count < HOSTS_NAMED; i++) {
         const json_t *firing = json_array_get(firings, i);
@@ -242,7 +242,7 @@ static size_t print_participants(const struct search *search, const json_t *firi
 /* Whether the service knows the job. If not, reports an error that suggests similar names. */
 static bool job_is_known(struct search *search)
 {
-    json_decref(lookup_call(&search->request, &collection_jobs, "GET", "", NULL));
+    json_decref(lookup_call(&search->request, &collection_jobs, "GET", "", nullptr));
     return search->request.code == 0;
 }
 
@@ -251,8 +251,8 @@ static bool job_is_known(struct search *search)
  * be read. The service does not know whether a job keeps its output, so another host may not have it either. */
 static void explain_absence(struct search *search, const json_t *firing, bool has_answer)
 {
-    json_t *turns = firing == NULL && has_answer ? read_turns(search) : NULL;
-    bool has_trace = firing != NULL || json_array_size(turns) > 0 || search->kept_in != NULL;
+    json_t *turns = firing == nullptr && has_answer ? read_turns(search) : nullptr;
+    bool has_trace = firing != nullptr || json_array_size(turns) > 0 || search->kept_in != nullptr;
     if (is_elsewhere(search, firing)) {
         print_location(search, firing);
     }
@@ -324,7 +324,7 @@ static void list_kept(const struct search *search, const char *schedule, const j
     for (size_t i = 0; i < kept.count && i < RUNS_LISTED; i++) {
         const json_t *record = logs_find_token(records, kept.newest[i].token);
         json_t *planned = field_instant_new(kept.newest[i].planned_s);
-        print_choice(record != NULL ? result_string(record, "started_at") : json_string_value(planned), record);
+        print_choice(record != nullptr ? result_string(record, "started_at") : json_string_value(planned), record);
         json_decref(planned);
     }
     if (kept.count > RUNS_LISTED) {
@@ -341,7 +341,7 @@ static void choose_schedules(struct search *search)
 {
     json_t *job = request_peek(search->request.client, request_path("/status/", search->job, ""));
     search->is_exact = true;
-    if (json_object_get(job, "id") != NULL) {
+    if (json_object_get(job, "id") != nullptr) {
         search->is_exact = !result_has_string(json_object_get(job, "constraints"), "hosts", "each");
     } else if (!find_file(search, 0)) {
         search->is_exact = false;
@@ -366,31 +366,31 @@ static void show(struct search *search)
     bool has_answer = (result.status == BATON_OK && json_is_array(json_object_get(ledger, "firings"))) ||
                       request_is_not_found(&result);
     json_t *records = json_object_get(ledger, "firings");
-    if (records != NULL && wanted.text != NULL) {
+    if (records != nullptr && wanted.text != nullptr) {
         json_t *runs = request_peek(search->request.client, request_path("/schedules/", schedule, "/runs"));
         logs_add_attempts(records, json_object_get(runs, "runs"));
         json_decref(runs);
     }
-    const json_t *firing = logs_time_select(&search->time, records, NULL);
+    const json_t *firing = logs_time_select(&search->time, records, nullptr);
     if (find_file(search, logs_token_of(firing))) {
         if (!has_answer) {
             command_complain("the service did not say which run was the last, so this is the last one on this host");
         }
         print_file(search);
         name_other_runs(search, records, firing);
-    } else if (!has_answer && search->denied == NULL && result.status == BATON_OK) {
+    } else if (!has_answer && search->denied == nullptr && result.status == BATON_OK) {
         command_complain("the response has no firings: check that the endpoint is a baton node");
         request_fail(&search->request, EXIT_UNAVAILABLE);
-    } else if (!has_answer && search->denied == NULL) {
+    } else if (!has_answer && search->denied == nullptr) {
         request_report_error(&search->request, &result, ledger);
     } else {
         explain_absence(search, firing, has_answer);
-        if (search->denied != NULL) {
+        if (search->denied != nullptr) {
             command_complain("only the agent's user and root can read %s/output: use sudo", search->denied);
         }
         request_fail(&search->request, EXIT_REFUSED);
     }
-    if (has_any && search->directory == NULL) {
+    if (has_any && search->directory == nullptr) {
         list_kept(search, schedule, records);
     }
     json_decref(ledger);
@@ -400,11 +400,11 @@ static bool read_arguments(struct search *search)
 {
     period_warn_of_zone(search->time.text);
     const char *list = getenv("STATE_DIRECTORY");
-    if (list != NULL) {
+    if (list != nullptr) {
         (void)snprintf(search->own_directory, sizeof search->own_directory, "%.*s", (int)strcspn(list, ":"), list);
     }
     search->job = search->request.arguments.list[0];
-    if (search->time.text == NULL || firing_name_parse(search->time.text, &search->time.span)) {
+    if (search->time.text == nullptr || firing_name_parse(search->time.text, &search->time.span)) {
         return true;
     }
     request_fail(&search->request, EXIT_USAGE);
@@ -419,7 +419,7 @@ int command_logs(int argc, char **argv)
          "the run with this START in baton history, or the last one that was\nplanned for this time or day, or that of "
          "a trigger such as trigger-7",
          .text = &search.time.text},
-        {"follow", 'f', NULL, "go on printing until the run ends", .flag = &search.follows},
+        {"follow", 'f', nullptr, "go on printing until the run ends", .flag = &search.follows},
         {0},
     };
     const struct usage usage = {

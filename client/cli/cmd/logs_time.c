@@ -7,7 +7,7 @@
 
 bool logs_time_contains(const struct logs_time *time, int64_t at_s)
 {
-    return time->text == NULL || (at_s >= time->span.first_s && at_s <= time->span.last_s);
+    return time->text == nullptr || (at_s >= time->span.first_s && at_s <= time->span.last_s);
 }
 
 /* Whether the value of --firing is exactly `instant`, either as the service writes it or formatted as local time. The
@@ -16,7 +16,7 @@ static bool is_copy_of(const struct logs_time *time, const char *instant)
 {
     char local[32];
     int64_t at_s;
-    if (time->text == NULL || !datetime_parse(instant, &at_s)) {
+    if (time->text == nullptr || !datetime_parse(instant, &at_s)) {
         return false;
     }
     datetime_format_local(at_s, local, sizeof local);
@@ -32,7 +32,7 @@ static bool matches(const struct logs_time *time, const json_t *record, const ch
 
 enum logs_match logs_time_match(const struct logs_time *time, const json_t *record)
 {
-    if (time->text != NULL && firing_name_is_trigger(time->text)) {
+    if (time->text != nullptr && firing_name_is_trigger(time->text)) {
         return result_has_string(record, "occurrence", time->text) ? MATCH_NAMED : MATCH_NONE;
     }
     if (is_copy_of(time, result_string(record, "started_at"))) {
@@ -49,12 +49,12 @@ enum logs_match logs_time_match(const struct logs_time *time, const json_t *reco
 
 const json_t *logs_time_select(const struct logs_time *time, const json_t *records, const char *host)
 {
-    const json_t *best = NULL;
+    const json_t *best = nullptr;
     enum logs_match best_match = MATCH_ENDED;
     for (size_t i = 0; i < json_array_size(records); i++) {
         const json_t *record = json_array_get(records, i);
         if (!json_is_string(json_object_get(record, "started_at")) ||
-            (host != NULL && !result_has_string(record, "holder", host))) {
+            (host != nullptr && !result_has_string(record, "holder", host))) {
             continue;
         }
         enum logs_match match = logs_time_match(time, record);
@@ -70,7 +70,7 @@ void logs_add_attempts(json_t *records, const json_t *runs)
 {
     for (size_t i = 0; i < json_array_size(runs); i++) {
         json_t *run = json_array_get(runs, i);
-        if (!result_has_string(run, "outcome", "abandoned") && logs_find_token(records, logs_token_of(run)) == NULL) {
+        if (!result_has_string(run, "outcome", "abandoned") && logs_find_token(records, logs_token_of(run)) == nullptr) {
             (void)json_object_set(run, "started_at", json_object_get(run, "acquired_at"));
             (void)json_object_set(run, "state", json_object_get(run, "outcome"));
             (void)json_array_append(records, run);
@@ -90,5 +90,5 @@ const json_t *logs_find_token(const json_t *records, uint64_t token)
             return json_array_get(records, i);
         }
     }
-    return NULL;
+    return nullptr;
 }

@@ -22,7 +22,7 @@ int command_member(int argc, char **argv)
     static const struct command commands[] = {
         {"rm", "remove a member permanently", member_rm},
         {"sync", "follow the replica count of a Kubernetes StatefulSet", command_member_sync},
-        {NULL, NULL, NULL},
+        {nullptr, nullptr, nullptr},
     };
     return command_dispatch("baton member", commands, argc, argv);
 }

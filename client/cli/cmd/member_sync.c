@@ -52,7 +52,7 @@ static void sleep_ms(struct sync *sync, uint64_t ms)
     ms = MAX(ms, MAX(sync->retry_after_ms, sync->set.retry_after_ms));
     sync->retry_after_ms = sync->set.retry_after_ms = 0;
     const struct timespec span = {.tv_sec = (time_t)(ms / 1000), .tv_nsec = (long)(ms % 1000) * 1000000};
-    (void)nanosleep(&span, NULL);
+    (void)nanosleep(&span, nullptr);
 }
 
 static int ordinal_of(const struct sync *sync, const json_t *member)
@@ -63,7 +63,7 @@ static int ordinal_of(const struct sync *sync, const json_t *member)
 static bool read_members(struct sync *sync)
 {
     struct baton_result result;
-    json_t *cluster = NULL;
+    json_t *cluster = nullptr;
     struct baton_call call = {.method = "GET", .path = "/cluster"};
     enum baton_status status = baton_call(sync->request.client, &call, &cluster, &result);
     const json_t *nodes = json_object_get(cluster, "nodes");
@@ -118,7 +118,7 @@ static void remove_surplus(struct sync *sync)
         (void)snprintf(name, sizeof name, "%s-%d", sync->set.name, ordinal);
         char *path = request_path("/cluster/members/", name, "");
         struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true};
-        enum baton_status status = baton_call(sync->request.client, &call, NULL, &result);
+        enum baton_status status = baton_call(sync->request.client, &call, nullptr, &result);
         free(path);
         sync->retry_after_ms = result.remaining_ms;
         if (request_is_not_found(&result) || strcmp(result.code, "change_in_progress") == 0) {
@@ -186,7 +186,7 @@ static void exit_at_once(int number)
     _exit(EXIT_DONE);
 }
 
-static _Noreturn void follow(struct sync *sync)
+[[noreturn]] static void follow(struct sync *sync)
 {
     (void)signal(SIGTERM, exit_at_once); /* as PID 1 of a container, the process would otherwise ignore SIGTERM */
     for (;;) {
@@ -200,7 +200,7 @@ static int run_sync(struct sync *sync, const char *name, bool is_check, const ch
         command_complain("%s", sync->set.why);
         return EXIT_USAGE;
     }
-    if (stopping != NULL && (is_check || statefulset_ordinal(&sync->set, stopping) < 0)) {
+    if (stopping != nullptr && (is_check || statefulset_ordinal(&sync->set, stopping) < 0)) {
         command_complain("--stopping takes the name of a pod, such as %.60s-0, and excludes --check", name);
         return EXIT_USAGE;
     }
@@ -209,7 +209,7 @@ static int run_sync(struct sync *sync, const char *name, bool is_check, const ch
     if (!request_connect(&sync->request)) {
         return sync->request.code;
     }
-    if (!is_check && stopping == NULL) {
+    if (!is_check && stopping == nullptr) {
         follow(sync);
     }
     return is_check ? check(sync) : stop_pod(sync, statefulset_ordinal(&sync->set, stopping));
@@ -219,9 +219,9 @@ int command_member_sync(int argc, char **argv)
 {
     struct sync sync = {.highest = -1};
     bool is_check = false;
-    const char *stopping = NULL;
+    const char *stopping = nullptr;
     const struct option_entry options[] = {
-        {"check", 0, NULL, "only compare, for a readiness probe", .flag = &is_check},
+        {"check", 0, nullptr, "only compare, for a readiness probe", .flag = &is_check},
         {"stopping", 0, "POD",
          "for the preStop hook of POD: if it is being scaled away,\nreturn once the members match", .text = &stopping},
         {0},

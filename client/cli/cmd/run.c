@@ -63,7 +63,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
      * execution of that job. If such a program itself calls `baton run`, that value must not become the default of
      * --occurrence. BATON_TOKEN or BATON_PLANNED_AT shows that this process is nested in that way. */
     const char *occurrence_variable =
-        getenv("BATON_TOKEN") == NULL && getenv("BATON_PLANNED_AT") == NULL ? "BATON_OCCURRENCE" : NULL;
+        getenv("BATON_TOKEN") == nullptr && getenv("BATON_PLANNED_AT") == nullptr ? "BATON_OCCURRENCE" : nullptr;
     const struct option_entry entries[] = {
         {"prefix", 0, "TEXT", "put TEXT before JOB, --group and --after", .text = &options->prefix,
          .variable = "BATON_PREFIX"},
@@ -88,20 +88,20 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
          .variable = "BATON_STATUS_FILE"},
         {"log-format", 0, "FORMAT", "text (default), or json: one object a line, and\nlabelled output",
          .text = &options->log_format},
-        {"clean-environment", 0, NULL, "give COMMAND only the variables above, and NAME for each\nBATON_JOB_ENV_NAME",
+        {"clean-environment", 0, nullptr, "give COMMAND only the variables above, and NAME for each\nBATON_JOB_ENV_NAME",
          .flag = &options->has_clean_environment},
         {"keep-fd", 0, "N", "with --user, pass descriptor N on to COMMAND; may be repeated",
          .list = &options->kept_fd_words},
-        {"mailer", 0, "FILE", NULL, .text = &options->mailer},
-        {"mail-only-failure", 0, NULL, NULL, .flag = &options->mails_only_failure},
+        {"mailer", 0, "FILE", nullptr, .text = &options->mailer},
+        {"mail-only-failure", 0, nullptr, nullptr, .flag = &options->mails_only_failure},
         {"input-fd", 0, "N", "descriptor of COMMAND's input file, rewound for each start",
          .number = &options->input_fd},
         {"progress-fd", 0, "N", "write events to descriptor N as JSON lines; SIGUSR2 then drains",
          .number = &options->progress_fd},
-        {"standby", 0, NULL, "stand by as with --attempts, without setting their number", .flag = &options->standby},
-        {"keep-timetable", 0, NULL, "don't replace the service's window, attempts and retry delay",
+        {"standby", 0, nullptr, "stand by as with --attempts, without setting their number", .flag = &options->standby},
+        {"keep-timetable", 0, nullptr, "don't replace the service's window, attempts and retry delay",
          .flag = &options->keeps_timetable},
-        {"handover", 0, NULL, NULL, .flag = &options->is_agents},
+        {"handover", 0, nullptr, nullptr, .flag = &options->is_agents},
         {0},
     };
     struct spec_options keys = {0};
@@ -125,7 +125,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
         code = EXIT_USAGE;
     } else if (code == OPTIONS_GO_ON && !run_options_settle(options, &keys, arguments.command)) {
         code = EXIT_USAGE;
-        if (options->status_file != NULL) {
+        if (options->status_file != nullptr) {
             (void)run_status_prepare(options); /* removes the outcome of the previous run */
         }
     }
@@ -150,7 +150,7 @@ static bool refuse_user(struct run *run, const char *why)
 static bool open_user(struct run *run)
 {
     char why[256];
-    return run->options.spec.user == NULL || (run->user = user_open(run->options.spec.user, why, sizeof why)) != NULL ||
+    return run->options.spec.user == nullptr || (run->user = user_open(run->options.spec.user, why, sizeof why)) != nullptr ||
            refuse_user(run, why);
 }
 
@@ -162,7 +162,7 @@ static bool accept_handover(struct run *run)
         return false;
     }
     run->firing.rules.has_checks = spec_has_checks(&run->options.spec);
-    run->firing.rules.reports_stage = run->options.spec.stage != NULL;
+    run->firing.rules.reports_stage = run->options.spec.stage != nullptr;
     (void)prctl(PR_SET_NAME, "baton"); /* the agent starts /proc/self/exe, so the name would be "exe" */
     known_addresses_import(run->client, run->handover.addresses);
     endpoints_follow(run->client, run->handover.endpoint);
@@ -173,7 +173,7 @@ static bool accept_handover(struct run *run)
 /* Prepares everything that `run_loop` needs. Returns `OPTIONS_GO_ON` on success, and otherwise the exit code. */
 static int run_open(struct run *run)
 {
-    if (run->options.status_file != NULL && !run_status_prepare(&run->options)) {
+    if (run->options.status_file != nullptr && !run_status_prepare(&run->options)) {
         return EXIT_OUTPUT;
     }
     if (!naming_open(&run->naming, &run->firing, &run->options) || !open_user(run)) {
@@ -204,7 +204,7 @@ static void die_of(int number)
     (void)sigaddset(&only, number);
     (void)signal(number, SIG_DFL);
     (void)raise(number);
-    (void)sigprocmask(SIG_UNBLOCK, &only, NULL);
+    (void)sigprocmask(SIG_UNBLOCK, &only, nullptr);
 }
 
 int command_run(int argc, char **argv)
@@ -217,7 +217,7 @@ int command_run(int argc, char **argv)
     code = code == OPTIONS_GO_ON ? run_open(&run) : code;
     if (code == OPTIONS_GO_ON) {
         run_loop(&run);
-        if (run.options.status_file != NULL) {
+        if (run.options.status_file != nullptr) {
             (void)run_status_write(&run);
         }
         if (run.options.is_agents) {
@@ -230,7 +230,7 @@ int command_run(int argc, char **argv)
     control_close(&run.control);
     user_close(run.user);
     log_queue_flush(LOG_QUEUE_EXIT_MS);
-    command_log_to(NULL, NULL);
+    command_log_to(nullptr, nullptr);
     client_arena_close(run.options.arena);
     if (run.dies_of != 0) {
         die_of(run.dies_of);

@@ -10,8 +10,8 @@ int command_schedule(int argc, char **argv)
         {"get", "show a job's policy, timetable and recent results", schedule_get},
         {"list", "list jobs, with their next firings and last problems", schedule_list},
         {"rm", "remove a policy, a timetable, the occurrence memory, or all", schedule_rm},
-        {"delete", NULL, schedule_rm},
-        {NULL, NULL, NULL},
+        {"delete", nullptr, schedule_rm},
+        {nullptr, nullptr, nullptr},
     };
     return command_dispatch("baton schedule", commands, argc, argv);
 }

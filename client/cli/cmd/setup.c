@@ -16,9 +16,9 @@ int command_setup(int argc, char **argv)
         {"root", 0, "DIR", "install below this directory, without root or units", .text = &request.root},
         {"wait", 0, "DUR", "how long the check waits (default: 3s for the cluster,\n30s for the agent)",
          .text = &request.wait},
-        {"downgrade", 0, NULL, "install this archive although a newer one is installed",
+        {"downgrade", 0, nullptr, "install this archive although a newer one is installed",
          .flag = &request.may_downgrade},
-        {"uninstall", 0, NULL, "stop and remove what an archive has installed", .flag = &request.is_uninstall},
+        {"uninstall", 0, nullptr, "stop and remove what an archive has installed", .flag = &request.is_uninstall},
         {0},
     };
     const struct usage usage = {
@@ -46,11 +46,11 @@ int command_setup(int argc, char **argv)
 
 int command_service(int argc, char **argv)
 {
-    const char *root = NULL;
+    const char *root = nullptr;
     bool is_test = false;
     const struct option_entry options[] = {
         {"root", 0, "DIR", "the directory that setup was given", .text = &root},
-        {"test", 0, NULL, "check the agent's jobs, or send a sample notification, and exit", .flag = &is_test},
+        {"test", 0, nullptr, "check the agent's jobs, or send a sample notification, and exit", .flag = &is_test},
         {0},
     };
     const struct usage usage = {
@@ -75,5 +75,5 @@ int command_service(int argc, char **argv)
     }
     const char *test = is_agent ? "--check" : "--test";
     return setup_exec_service(is_agent ? SETUP_AGENT : SETUP_NOTIFIER, root,
-                              (char *[]){is_test ? (char *)test : NULL, NULL});
+                              (char *[]){is_test ? (char *)test : nullptr, nullptr});
 }

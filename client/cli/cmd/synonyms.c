@@ -64,10 +64,10 @@ const char *synonym_find(const char *program, const char *word)
 {
     char spaced[64];
     (void)snprintf(spaced, sizeof spaced, " %.60s ", word);
-    for (size_t i = 0; i < sizeof synonyms / sizeof synonyms[0]; i++) {
-        if (strcmp(synonyms[i].program, program) == 0 && strcasestr(synonyms[i].words, spaced) != NULL) {
+    for (size_t i = 0; i < _Countof(synonyms); i++) {
+        if (strcmp(synonyms[i].program, program) == 0 && strcasestr(synonyms[i].words, spaced) != nullptr) {
             return synonyms[i].meant;
         }
     }
-    return NULL;
+    return nullptr;
 }

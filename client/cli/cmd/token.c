@@ -44,9 +44,9 @@ static const char *holder_complaint(const char *holder)
     if (strncmp(holder, "expires=", strlen("expires=")) == 0) {
         return "--holder looks like an expiry: write expires= at the end of the token's line";
     }
-    return strncmp(holder, "max_", strlen("max_")) == 0 && strchr(holder, '=') != NULL
+    return strncmp(holder, "max_", strlen("max_")) == 0 && strchr(holder, '=') != nullptr
                ? "--holder looks like a quota: write quotas at the end of the token's line"
-               : NULL;
+               : nullptr;
 }
 
 /* Returns the error message if the requested token is invalid, and otherwise NULL. */
@@ -61,16 +61,16 @@ static const char *wish_complaint(const struct wish *wish)
         return "--role is one of read, lock, admin";
     }
     const char *wrong = prefixes_complaint(wish->prefixes);
-    if (wrong != NULL) {
+    if (wrong != nullptr) {
         return wrong;
     }
     if (is_admin && strcmp(wish->prefixes, "*") != 0) {
         return "an admin token can't be scoped: omit --prefixes";
     }
-    if (wish->holder != NULL && !is_lock) {
+    if (wish->holder != nullptr && !is_lock) {
         return "--holder requires --role lock";
     }
-    return wish->holder != NULL ? holder_complaint(wish->holder) : NULL;
+    return wish->holder != nullptr ? holder_complaint(wish->holder) : nullptr;
 }
 
 /* ---- the secret, and its line in the tokens file ---- */
@@ -78,7 +78,7 @@ static const char *wish_complaint(const struct wish *wish)
 static bool line_render(const struct wish *wish, const char *hex, char line[LINE_BYTES])
 {
     int len = snprintf(line, LINE_BYTES, "%s %s %s %s%s%s\n", wish->name, wish->role, wish->prefixes,
-                       wish->holder == NULL ? "" : wish->holder, wish->holder == NULL ? "" : " ", hex);
+                       wish->holder == nullptr ? "" : wish->holder, wish->holder == nullptr ? "" : " ", hex);
     return len > 0 && len < LINE_BYTES;
 }
 
@@ -88,7 +88,7 @@ static bool is_cut_off(const char *text)
 {
     enum { HASH_DIGITS = 64 };
     const char *end = strrchr(text, '\n');
-    const char *line = end == NULL ? text : end + 1;
+    const char *line = end == nullptr ? text : end + 1;
     line += bom_length(line);
     line += strspn(line, " \t\r");
     for (const char *at = line; *at != 0; at++) {
@@ -109,7 +109,7 @@ static const char *file_complaint(const char *text, const struct stat *about, co
     }
     const char *first_end = text + strcspn(text, "\r\n");
     if (strlen(text) != (size_t)about->st_size ||
-        (*first_end != 0 && first_end[1] != 0 && strchr(text, '\n') == NULL)) {
+        (*first_end != 0 && first_end[1] != 0 && strchr(text, '\n') == nullptr)) {
         return "it isn't UTF-8 text with LF or CRLF line endings: save it as such";
     }
     if (is_cut_off(text)) {
@@ -125,7 +125,7 @@ static const char *file_complaint(const char *text, const struct stat *about, co
             return "it has a token of that name: choose another one, and remove the old line when no client uses it";
         }
     }
-    return n >= TOKENS_MOST ? "it has 1000 tokens, the maximum" : NULL;
+    return n >= TOKENS_MOST ? "it has 1000 tokens, the maximum" : nullptr;
 }
 
 /* Checks the tokens file and appends `line`. The file is locked throughout, so that a concurrent `baton token new`
@@ -143,24 +143,24 @@ static bool file_add(int file, const char *name, const char *line, const char **
     }
     size_t len = (size_t)about.st_size;
     char *text = calloc(1, len + 1);
-    bool is_read = text != NULL && pread(file, text, len, 0) == about.st_size;
+    bool is_read = text != nullptr && pread(file, text, len, 0) == about.st_size;
     *why = is_read ? file_complaint(text, &about, name) : "it can't be read";
     bool is_open = is_read && len > 0 && text[len - 1] != '\n'; /* the last line lacks its newline */
     free(text);
-    if (*why == NULL && (dprintf(file, "%s%s", is_open ? "\n" : "", line) < 0 || fsync(file) != 0)) {
+    if (*why == nullptr && (dprintf(file, "%s%s", is_open ? "\n" : "", line) < 0 || fsync(file) != 0)) {
         *why = strerror(errno);
         (void)!ftruncate(file, about.st_size); /* half a line, as on a full disk, would invalidate the file */
     }
-    return *why == NULL;
+    return *why == nullptr;
 }
 
 static bool line_append(const struct wish *wish, const char *line)
 {
-    const char *why = NULL;
+    const char *why = nullptr;
     int file = open(wish->file, O_RDWR | O_APPEND | O_CREAT | O_CLOEXEC, 0640);
     bool is_written = file >= 0 && file_add(file, wish->name, line, &why);
     if (!is_written) {
-        command_complain("can't add to %s: %s", wish->file, why != NULL ? why : strerror(errno));
+        command_complain("can't add to %s: %s", wish->file, why != nullptr ? why : strerror(errno));
     }
     if (file >= 0) {
         (void)close(file);
@@ -181,7 +181,7 @@ static int token_make(const struct wish *wish)
         return EXIT_OUTPUT;
     }
     output_init(&output, stdout);
-    if (wish->file == NULL) {
+    if (wish->file == nullptr) {
         (void)fprintf(output.file, "secret\t%s\nline\t%s", secret, line);
     } else if (line_append(wish, line)) {
         (void)fprintf(output.file, "%s\n", secret);
@@ -218,7 +218,7 @@ static int token_new(int argc, char **argv)
     }
     wish.name = arguments.list[0];
     const char *wrong = wish_complaint(&wish);
-    if (wrong != NULL) {
+    if (wrong != nullptr) {
         command_complain("%s", wrong);
         return EXIT_USAGE;
     }
@@ -229,7 +229,7 @@ int command_token(int argc, char **argv)
 {
     static const struct command commands[] = {
         {"new", "create a secret, and its line for the --tokens file", token_new},
-        {NULL, NULL, NULL},
+        {nullptr, nullptr, nullptr},
     };
     return command_dispatch("baton token", commands, argc, argv);
 }

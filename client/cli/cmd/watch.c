@@ -31,12 +31,12 @@ struct watch {
 static bool is_wanted(const char *list, const char *kind)
 {
     size_t len = strlen(kind);
-    for (const char *at = list; at != NULL && len > 0; at = strchr(at, ',') != NULL ? strchr(at, ',') + 1 : NULL) {
+    for (const char *at = list; at != nullptr && len > 0; at = strchr(at, ',') != nullptr ? strchr(at, ',') + 1 : nullptr) {
         if (strncmp(at, kind, len) == 0 && (at[len] == 0 || at[len] == ',')) {
             return true;
         }
     }
-    return list == NULL;
+    return list == nullptr;
 }
 
 /* Sets the Last-Event-ID header, so that the next connection resumes after the event `id`. Returns false if `id` is too
@@ -54,8 +54,8 @@ static void print_event(struct watch *watch, const char *kind, const char *id, c
 {
     const struct output *output = &watch->request->output;
     if (watch->request->common.json) {
-        json_t *event = json_pack("{s:s?, s:s, s:O}", "id", id[0] != 0 ? id : NULL, "event", kind, "data", data);
-        if (event != NULL) {
+        json_t *event = json_pack("{s:s?, s:s, s:O}", "id", id[0] != 0 ? id : nullptr, "event", kind, "data", data);
+        if (event != nullptr) {
             output_json(output, event);
         }
         json_decref(event);
@@ -73,7 +73,7 @@ static bool take_event(void *context, const char *kind, const char *id, const ch
     if (!is_wanted(watch->only, kind)) {
         return true;
     }
-    json_t *data = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
+    json_t *data = json_loads(text, JSON_REJECT_DUPLICATES, nullptr);
     if (json_is_object(data)) {
         print_event(watch, kind, id, data);
     }
@@ -109,14 +109,14 @@ static bool is_held_back(const struct watch *watch, const struct baton_result *r
     bool was_silent = !watch->is_connected || deadline_now_ns() - watch->heard_ns > EVENT_STREAM_OVERDUE_MS * NS_PER_MS;
     bool was_refused = result->http_status != 0 && result->http_status / 100 != 2;
     struct baton_call call = {.method = "GET", .path = "/health/live", .is_one_round = true, .timeout_ms = PROBE_MS};
-    return was_silent && !was_refused && baton_call(watch->request->client, &call, NULL, NULL) == BATON_OK;
+    return was_silent && !was_refused && baton_call(watch->request->client, &call, nullptr, nullptr) == BATON_OK;
 }
 
 /* Prints the events of one connection until it ends. Returns whether to reconnect. */
 static bool follow(struct watch *watch, const char *path, bool was_connected)
 {
     struct baton_result result;
-    const char *headers[] = {watch->header[0] != 0 ? watch->header : NULL, NULL};
+    const char *headers[] = {watch->header[0] != 0 ? watch->header : nullptr, nullptr};
     watch->is_connected = false;
     event_stream_reset(&watch->stream);
     enum baton_status status = baton_call_stream(watch->request->client, path, headers, take_bytes, watch, &result);
@@ -129,7 +129,7 @@ static bool follow(struct watch *watch, const char *path, bool was_connected)
                          "off its buffering of /events (nginx: proxy_buffering off)");
     }
     if (status != BATON_OK && (status != BATON_UNAVAILABLE || !(was_connected || watch->is_connected))) {
-        request_report_error(watch->request, &result, NULL);
+        request_report_error(watch->request, &result, nullptr);
         return false;
     }
     if (!watch->has_lost) {
@@ -153,7 +153,7 @@ static void follow_all(struct watch *watch, char *path)
         was_connected = true;
         backoff_ms = watch->is_connected ? BACKOFF_FIRST_MS : backoff_ms * 2;
         backoff_ms = backoff_ms > BACKOFF_MOST_MS ? BACKOFF_MOST_MS : backoff_ms;
-        (void)nanosleep(&(struct timespec){.tv_sec = backoff_ms / 1000, .tv_nsec = backoff_ms % 1000 * 1000000}, NULL);
+        (void)nanosleep(&(struct timespec){.tv_sec = backoff_ms / 1000, .tv_nsec = backoff_ms % 1000 * 1000000}, nullptr);
     }
     free(path);
 }
@@ -161,15 +161,15 @@ static void follow_all(struct watch *watch, char *path)
 static char *watch_path(const char *prefix, const char *schedule, bool renewals)
 {
     char *path = request_query(request_query(request_path("/events", "", ""), "prefix", prefix), "schedule", schedule);
-    return request_query(path, "renewals", renewals ? "true" : NULL);
+    return request_query(path, "renewals", renewals ? "true" : nullptr);
 }
 
 int command_watch(int argc, char **argv)
 {
     struct request request;
-    const char *schedule = NULL;
-    const char *since = NULL;
-    const char *only = NULL;
+    const char *schedule = nullptr;
+    const char *since = nullptr;
+    const char *only = nullptr;
     bool renewals = false;
     const struct option_entry options[] = {
         {"schedule", 0, "NAME", "only this job, or all hosts of this rolling job", .text = &schedule},
@@ -178,7 +178,7 @@ int command_watch(int argc, char **argv)
          "revoked, missed, failed, triggered, timetable, mismatch, policy,\n"
          "group, freeze, halt, host, drain, member, refused, admin, leader, reset",
          .text = &only},
-        {"renewals", 0, NULL, "include renewals", .flag = &renewals},
+        {"renewals", 0, nullptr, "include renewals", .flag = &renewals},
         {"since", 0, "ID", "resume after the event with this id (see --json)", .text = &since},
         {0},
     };
@@ -191,14 +191,14 @@ int command_watch(int argc, char **argv)
         .options = options};
     if (request_open(&request, &usage, argc, argv)) {
         struct watch watch = {.request = &request, .only = only, .stream = {.take = take_event, .context = &watch}};
-        if (only != NULL && !event_kinds_check(only)) {
+        if (only != nullptr && !event_kinds_check(only)) {
             command_complain("--only requires a comma-separated list of event types (see baton watch --help)");
             request_fail(&request, EXIT_USAGE);
-        } else if (since != NULL && !go_on_behind(&watch, since)) {
+        } else if (since != nullptr && !go_on_behind(&watch, since)) {
             command_complain("--since requires an event id, as printed by baton watch --json");
             request_fail(&request, EXIT_USAGE);
         } else {
-            if (schedule != NULL) {
+            if (schedule != nullptr) {
                 suggest_warn(request.client, &collection_jobs, schedule);
             }
             follow_all(&watch, watch_path(request.arguments.list[0], schedule, renewals));

@@ -11,15 +11,15 @@
  * the text that summarizes its round. */
 static json_t *ack_call(struct request *request, const char *method, const json_t *body, json_t *covered)
 {
-    json_t *job = lookup_call(request, &collection_jobs, "GET", "", NULL);
-    if (covered != NULL) {
+    json_t *job = lookup_call(request, &collection_jobs, "GET", "", nullptr);
+    if (covered != nullptr) {
         (void)json_object_set(covered, "cause", json_object_get(json_object_get(job, "cause"), "text"));
         (void)json_object_set(covered, "hosts", json_object_get(job, "failed_hosts"));
         (void)json_object_set(covered, "round", json_object_get(json_object_get(job, "round"), "text"));
     }
     json_decref(job);
     return request->code != 0
-               ? NULL
+               ? nullptr
                : request_fetch(request, method, request_path("/schedules/", request->arguments.list[0], "/ack"), body);
 }
 
@@ -31,12 +31,12 @@ static void ack_put(struct request *request, json_t *body, uint64_t ttl_ms)
         {"hosts", "hosts", SHOW_WORDS, false},
         {"round", "round", SHOW_TEXT, false},
         {ttl_ms == OPTION_ABSENT ? "until a success, or" : "until", "expires_at", SHOW_INSTANT, false},
-        {NULL, NULL, SHOW_TEXT, false},
+        {nullptr, nullptr, SHOW_TEXT, false},
     };
     request_set_number(body, "ttl_ms", ttl_ms);
     json_t *covered = json_object();
     json_t *response = ack_call(request, "PUT", body, covered);
-    if (response != NULL && !request->common.json) {
+    if (response != nullptr && !request->common.json) {
         (void)json_object_update(response, covered);
     }
     json_decref(covered);
@@ -47,8 +47,8 @@ int fleet_ack(int argc, char **argv)
 {
     struct request request;
     struct period period = {.ttl_ms = OPTION_ABSENT};
-    const char *reason = NULL;
-    const char *actor = NULL;
+    const char *reason = nullptr;
+    const char *actor = nullptr;
     const struct option_entry options[] = {
         {"reason", 'r', "TEXT", "shown by baton status and baton history; required", .text = &reason},
         {"for", 0, "DUR", "last this long, at most 365d, also if the job succeeds", .duration_ms = &period.ttl_ms},
@@ -71,8 +71,8 @@ int fleet_ack(int argc, char **argv)
     }
     request_fail(&request,
                  reason_check(reason, usage.name) && period_resolve(&period, usage.name) ? EXIT_DONE : EXIT_USAGE);
-    json_t *body = request.code == 0 ? actor_body(&request, actor, reason) : NULL;
-    if (body != NULL) {
+    json_t *body = request.code == 0 ? actor_body(&request, actor, reason) : nullptr;
+    if (body != nullptr) {
         ack_put(&request, body, period.ttl_ms);
     }
     json_decref(body);
@@ -89,7 +89,7 @@ int fleet_unack(int argc, char **argv)
                                 .exits = "1    there is no such job, or it is not acknowledged",
                                 .records_actor = true};
     if (request_open(&request, &usage, argc, argv)) {
-        request_print(&request, ack_call(&request, "DELETE", NULL, NULL), NULL);
+        request_print(&request, ack_call(&request, "DELETE", nullptr, nullptr), nullptr);
     }
     return request_close(&request);
 }

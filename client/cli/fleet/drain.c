@@ -55,8 +55,8 @@ static void locks_await(struct request *request, json_t *host)
 static const char *reboot_certainty(const struct request *request, const json_t *lock)
 {
     const char *id = result_string(lock, "schedule_id");
-    if (result_has_string(lock, "phase", "verifying") || strchr(id, '@') == NULL) {
-        return NULL;
+    if (result_has_string(lock, "phase", "verifying") || strchr(id, '@') == nullptr) {
+        return nullptr;
     }
     if (result_string(lock, "phase")[0] != 0) {
         return "will";
@@ -64,7 +64,7 @@ static const char *reboot_certainty(const struct request *request, const json_t 
     json_t *job = lookup_peek_job(request, id);
     bool may_reboot = field_flag(json_object_get(job, "constraints"), "reboots");
     json_decref(job);
-    return may_reboot ? "may" : NULL;
+    return may_reboot ? "may" : nullptr;
 }
 
 static void reboots_announce(const struct request *request, const json_t *host)
@@ -73,7 +73,7 @@ static void reboots_announce(const struct request *request, const json_t *host)
     for (size_t i = 0; i < json_array_size(locks); i++) {
         const char *id = result_string(json_array_get(locks, i), "schedule_id");
         const char *certainty = reboot_certainty(request, json_array_get(locks, i));
-        if (certainty != NULL) {
+        if (certainty != nullptr) {
             command_complain(
                 "%s %s still reboot for %s; to hold back a reboot that has not begun, run baton pause %s --for 1h",
                 request->arguments.list[0], certainty, id, id);
@@ -86,7 +86,7 @@ static void drain_print(struct request *request, json_t *response)
     static const struct show_field fields[] = {
         {"drained", "host", SHOW_TEXT, false},  {"by", "actor", SHOW_TEXT, false},
         {"reason", "reason", SHOW_TEXT, false}, {"until", "expires_at", SHOW_INSTANT, false},
-        {NULL, NULL, SHOW_TEXT, false},
+        {nullptr, nullptr, SHOW_TEXT, false},
     };
     if (!request->common.json) {
         (void)json_object_update(response, json_object_get(response, "drain"));
@@ -99,13 +99,13 @@ static void drain_print(struct request *request, json_t *response)
 static void drain_start(struct request *request, const struct drain *drain)
 {
     json_t *body = actor_body(request, drain->actor, drain->reason);
-    if (body == NULL) {
+    if (body == nullptr) {
         return;
     }
     request_set_number(body, "ttl_ms", drain->period.ttl_ms);
     json_t *response = lookup_call(request, &collection_hosts, "PUT", "/drain", body);
     json_decref(body);
-    if (response == NULL) {
+    if (response == nullptr) {
         return;
     }
     drain_print(request, response);
@@ -135,7 +135,7 @@ int fleet_drain(int argc, char **argv)
         {"for", 0, "DUR", "end the drain after this long (default: at baton undrain)",
          .duration_ms = &drain.period.ttl_ms},
         {"until", 0, "TIME", PERIOD_UNTIL_HELP, .text = &drain.period.until},
-        {"wait", 'w', NULL, "return only when the host holds no lock", .flag = &drain.waits},
+        {"wait", 'w', nullptr, "return only when the host holds no lock", .flag = &drain.waits},
         {"reason", 'r', "TEXT", "shown by baton hosts and to refused clients", .text = &drain.reason},
         ACTOR_OPTION(&drain.actor),
         {0},
@@ -168,7 +168,7 @@ int fleet_undrain(int argc, char **argv)
                                 .about = "Ends the drain of HOST, so that it gets locks again.",
                                 .example = "baton undrain db-1"};
     if (request_open(&request, &usage, argc, argv)) {
-        request_print(&request, lookup_call(&request, &collection_hosts, "DELETE", "/drain", NULL), NULL);
+        request_print(&request, lookup_call(&request, &collection_hosts, "DELETE", "/drain", nullptr), nullptr);
     }
     return request_close(&request);
 }

@@ -21,7 +21,7 @@ bool firing_name_parse(const char *text, struct datetime_span *span)
         *span = (struct datetime_span){.first_s = 1, .last_s = 0};
         return true;
     }
-    if (datetime_parse_past(text, time(NULL), span)) {
+    if (datetime_parse_past(text, time(nullptr), span)) {
         return true;
     }
     command_complain(

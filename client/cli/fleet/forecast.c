@@ -51,7 +51,7 @@ struct forecast {
 
 static void *checked(void *memory)
 {
-    if (memory == NULL) {
+    if (memory == nullptr) {
         abort();
     }
     return memory;
@@ -173,7 +173,7 @@ bool forecast_add(struct forecast *forecast, const json_t *status, int64_t least
 {
     const struct forecast_options *options = &forecast->options;
     bool is_listed = strncmp(result_string(status, "id"), options->prefix, strlen(options->prefix)) == 0 &&
-                     (options->id == NULL || result_has_string(status, "id", options->id));
+                     (options->id == nullptr || result_has_string(status, "id", options->id));
     bool is_grouped = result_string(status, "group")[0] != 0;
     struct timetable timetable;
     if ((result_string(status, "cron")[0] == 0 && field_number(status, "every_ms") == 0) ||
@@ -222,26 +222,26 @@ static bool overlaps(const struct job *job, struct job *other)
 static json_t *meetings_find(const struct forecast *forecast, const struct job *job)
 {
     const json_t *known = json_object_get(forecast->options.slots, job->group);
-    json_int_t slots = known != NULL ? json_integer_value(known) : 1;
-    struct job *overlapping = NULL;
-    for (struct job *other = forecast->grouped; other != NULL; other = other->next) {
+    json_int_t slots = known != nullptr ? json_integer_value(known) : 1;
+    struct job *overlapping = nullptr;
+    for (struct job *other = forecast->grouped; other != nullptr; other = other->next) {
         if (other != job && strcmp(other->group, job->group) == 0 && overlaps(job, other)) {
             other->overlapping = overlapping;
             overlapping = other;
         }
     }
     json_int_t running = 0;
-    for (const struct job *first = overlapping; first != NULL && running < slots; first = first->overlapping) {
+    for (const struct job *first = overlapping; first != nullptr && running < slots; first = first->overlapping) {
         int64_t at_s = first->overlap_s > job->at_s ? first->overlap_s : job->at_s;
         running = 0;
-        for (const struct job *other = overlapping; other != NULL; other = other->overlapping) {
+        for (const struct job *other = overlapping; other != nullptr; other = other->overlapping) {
             int64_t start_s;
             running += at_s >= other->overlap_s &&
                        timetable_latest(&other->timetable, at_s - other->duration_s, at_s, &start_s);
         }
     }
     json_t *names = json_array();
-    for (; running >= slots && overlapping != NULL && json_array_size(names) < MEETS_NAMED;
+    for (; running >= slots && overlapping != nullptr && json_array_size(names) < MEETS_NAMED;
          overlapping = overlapping->overlapping) {
         json_array_append_new(names, json_string(overlapping->id));
     }
@@ -251,7 +251,7 @@ static json_t *meetings_find(const struct forecast *forecast, const struct job *
 json_t *forecast_next(struct forecast *forecast)
 {
     if (forecast->count == 0) {
-        return NULL;
+        return nullptr;
     }
     struct job *job = heap_pop(forecast);
     bool is_paused = job->at_s < job_unpaused_s(job, job->at_s);
@@ -268,7 +268,7 @@ json_t *forecast_next(struct forecast *forecast)
 
 static void jobs_free(struct job *job)
 {
-    for (struct job *next; job != NULL; job = next) {
+    for (struct job *next; job != nullptr; job = next) {
         next = job->next;
         json_decref(job->row);
         json_decref(job->cron);

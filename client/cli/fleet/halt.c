@@ -19,7 +19,7 @@ static int64_t halts_delete(struct request *request, const char *host)
     char *path = request_query(request_path("/schedules/", request->arguments.list[0], "/halt"), "holder", host);
     /* Without a host, the request must not be retried: the retry could end a new halt that the next host has caused in
      * the meantime. */
-    struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = host != NULL};
+    struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = host != nullptr};
     json_t *response = lookup_send(request, &collection_jobs, "job", &call);
     int64_t count = field_number(response, "resumed");
     json_decref(response);
@@ -34,7 +34,7 @@ static int64_t halts_delete(struct request *request, const char *host)
 static json_t *locks_peek(const struct request *request)
 {
     const char *id = request->arguments.list[0];
-    const char *separator = strchr(id, '@') != NULL ? "" : "%40";
+    const char *separator = strchr(id, '@') != nullptr ? "" : "%40";
     return request_peek(request->client, request_path("/locks?limit=1000&prefix=", id, separator));
 }
 
@@ -88,8 +88,8 @@ int64_t halt_end_all(struct request *request)
     json_t *job = lookup_peek_job(request, request->arguments.list[0]);
     /* Read the locks before ending the halt, because the waiting hosts get new locks as soon as it ends. */
     json_t *held =
-        result_has_string(json_object_get(job, "constraints"), "on_error", "stop") ? locks_peek(request) : NULL;
-    int64_t count = halts_delete(request, NULL);
+        result_has_string(json_object_get(job, "constraints"), "on_error", "stop") ? locks_peek(request) : nullptr;
+    int64_t count = halts_delete(request, nullptr);
     const json_t *locks = json_object_get(held, "locks");
     for (size_t i = 0; request->code == 0 && i < json_array_size(locks); i++) {
         if (lock_belongs_to(json_array_get(locks, i), request->arguments.list[0])) {
@@ -108,7 +108,7 @@ static void host_refuse(struct request *request, const char *host)
     const char *id = request->arguments.list[0];
     json_t *participants = rolling_participants(request, id);
     const char **names = calloc(json_array_size(participants) + 1, sizeof *names);
-    if (names == NULL) {
+    if (names == nullptr) {
         abort();
     }
     for (size_t i = 0; i < json_array_size(participants); i++) {
@@ -116,7 +116,7 @@ static void host_refuse(struct request *request, const char *host)
         names[i] = participant + strnlen(participant, strlen(id) + 1);
     }
     const char *nearest = options_nearest(host, names);
-    if (nearest != NULL) {
+    if (nearest != nullptr) {
         command_complain("%s has no host %.256s: did you mean %s?", id, host, nearest);
     } else {
         command_complain("%s has no host %.256s: baton status %s lists its hosts", id, host, id);
@@ -134,8 +134,8 @@ static void host_require(struct request *request, const json_t *job, const char 
     char id[PARTICIPANT_BYTES];
     (void)snprintf(id, sizeof id, "%.256s@%.256s", request->arguments.list[0], host);
     json_t *participant =
-        name_is_schedule(id) ? request_try(request, "GET", request_path(collection_jobs.item_path, id, "")) : NULL;
-    bool is_known = participant != NULL || (result_has_string(halt, "job", request->arguments.list[0]) &&
+        name_is_schedule(id) ? request_try(request, "GET", request_path(collection_jobs.item_path, id, "")) : nullptr;
+    bool is_known = participant != nullptr || (result_has_string(halt, "job", request->arguments.list[0]) &&
                                             result_has_string(halt, "host", host));
     if (request->code == 0 && !is_known && !rolling_is_job(job)) {
         command_complain("%s is not a rolling job: baton drain keeps jobs off a host", request->arguments.list[0]);
@@ -150,8 +150,8 @@ static void host_drain(struct request *request, const char *host)
 {
     char reason[PARTICIPANT_BYTES];
     (void)snprintf(reason, sizeof reason, "%.256s was resumed without it", request->arguments.list[0]);
-    json_t *body = actor_body(request, request->actor, request->reason != NULL ? request->reason : reason);
-    if (body != NULL) {
+    json_t *body = actor_body(request, request->actor, request->reason != nullptr ? request->reason : reason);
+    if (body != nullptr) {
         json_decref(request_fetch(request, "PUT", request_path(collection_hosts.item_path, host, "/drain"), body));
     }
     if (request->code == 0) {
@@ -162,8 +162,8 @@ static void host_drain(struct request *request, const char *host)
 
 int64_t halt_leave_out(struct request *request, const char *host)
 {
-    json_t *job = lookup_call(request, &collection_jobs, "GET", "", NULL);
-    if (job != NULL) {
+    json_t *job = lookup_call(request, &collection_jobs, "GET", "", nullptr);
+    if (job != nullptr) {
         host_require(request, job, host);
     }
     json_decref(job);
@@ -171,7 +171,7 @@ int64_t halt_leave_out(struct request *request, const char *host)
         host_drain(request, host);
     }
     int64_t count = request->code == 0 ? halts_delete(request, host) : 0;
-    json_t *held = request->code == 0 ? locks_peek(request) : NULL;
+    json_t *held = request->code == 0 ? locks_peek(request) : nullptr;
     const json_t *locks = json_object_get(held, "locks");
     for (size_t i = 0; i < json_array_size(locks); i++) {
         if (result_has_string(json_array_get(locks, i), "holder", host)) {

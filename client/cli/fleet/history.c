@@ -25,7 +25,7 @@ static const struct show_field fields[] = {
     {"DURATION", "duration_ms", SHOW_RUNTIME, false},
     {"RESULT", "result", SHOW_OUTCOME, false},
     {"NOTE", "note", SHOW_TEXT, false},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 static const char about[] =
@@ -57,7 +57,7 @@ static json_t *rows_select(const json_t *rows, const struct selection *selection
 {
     size_t n = json_array_size(rows);
     struct dated_row *dated = calloc(n + 1, sizeof *dated);
-    if (dated == NULL) {
+    if (dated == nullptr) {
         abort();
     }
     for (size_t i = 0; i < n; i++) {
@@ -77,13 +77,13 @@ static json_t *rows_select(const json_t *rows, const struct selection *selection
 static json_t *row_summarize(const struct output *output, json_t *row)
 {
     const char *note = result_string(row, "note");
-    if (!output->is_terminal || strchr(note, '\n') == NULL) {
+    if (!output->is_terminal || strchr(note, '\n') == nullptr) {
         return json_incref(row);
     }
-    char *text = NULL;
+    char *text = nullptr;
     size_t size = 0;
     FILE *joined = open_memstream(&text, &size);
-    if (joined == NULL) {
+    if (joined == nullptr) {
         abort();
     }
     while (*note != 0) {
@@ -102,9 +102,9 @@ static void history_print(struct request *request, const struct selection *selec
 {
     const char *id = selection->id;
     json_t *rows = json_array();
-    json_t *job = id != NULL ? request_try(request, "GET", request_path(collection_jobs.item_path, id, "")) : NULL;
+    json_t *job = id != nullptr ? request_try(request, "GET", request_path(collection_jobs.item_path, id, "")) : nullptr;
     history_add_actions(request, id, rows);
-    bool is_known = id == NULL || job != NULL;
+    bool is_known = id == nullptr || job != nullptr;
     /* A job that was removed has no status, but still counts as known if an admin's action names exactly this job.
      * Other actions in `rows` prove nothing, because a pause of a prefix is listed for any name with that prefix. */
     for (size_t i = 0; i < json_array_size(rows); i++) {
@@ -113,12 +113,12 @@ static void history_print(struct request *request, const struct selection *selec
     size_t n_actions = json_array_size(rows);
     if (!selection->only_actions) {
         const struct history_range range = {selection->since_ms, selection->limit,
-                                            request->common.json ? NULL : fields};
+                                            request->common.json ? nullptr : fields};
         history_add_firings(request, id, job, range, rows);
         history_add_runs(request, id, rows);
     }
     if (request->code == 0 && !is_known && json_array_size(rows) == n_actions) {
-        json_decref(lookup_call(request, &collection_jobs, "GET", "", NULL)); /* reports the unknown job */
+        json_decref(lookup_call(request, &collection_jobs, "GET", "", nullptr)); /* reports the unknown job */
     }
     if (request->code == 0) {
         listing_print_response(
@@ -133,11 +133,11 @@ int fleet_history(int argc, char **argv)
 {
     struct request request;
     struct selection selection = {.limit = OPTION_ABSENT};
-    const char *since = NULL;
+    const char *since = nullptr;
     const struct option_entry options[] = {
         {"since", 0, "TIME", "only from then on: a duration such as 7d, or a local time such as monday",
          .text = &since},
-        {"actions", 0, NULL, "only what admins did; without JOB, also to hosts, groups and the cluster",
+        {"actions", 0, nullptr, "only what admins did; without JOB, also to hosts, groups and the cluster",
          .flag = &selection.only_actions},
         {"limit", 'n', "N", "only the newest N rows of a history", .number = &selection.limit},
         {0},
@@ -153,11 +153,11 @@ int fleet_history(int argc, char **argv)
     }
     selection.id = request.arguments.list[0];
     period_warn_of_zone(since);
-    if (since != NULL && !period_parse_since("--since", since, (int64_t)clock_wall_ms(), &selection.since_ms)) {
+    if (since != nullptr && !period_parse_since("--since", since, (int64_t)clock_wall_ms(), &selection.since_ms)) {
         request_fail(&request, EXIT_USAGE);
-    } else if (selection.id != NULL || selection.only_actions) {
+    } else if (selection.id != nullptr || selection.only_actions) {
         history_print(&request, &selection);
-    } else if (since != NULL) {
+    } else if (since != nullptr) {
         history_summary(&request, selection.since_ms);
     } else {
         command_complain("name a job, or give --since 7d for a summary of all jobs (see baton history --help)");

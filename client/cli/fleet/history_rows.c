@@ -18,7 +18,7 @@ int64_t history_instant_ms(const json_t *row, const char *key)
     const char *text = result_string(row, key);
     const char *fraction = strchr(text, '.');
     int64_t at_s;
-    return datetime_parse(text, &at_s) ? at_s * 1000 + (fraction != NULL ? strtol(fraction + 1, NULL, 10) % 1000 : 0)
+    return datetime_parse(text, &at_s) ? at_s * 1000 + (fraction != nullptr ? strtol(fraction + 1, nullptr, 10) % 1000 : 0)
                                        : 0;
 }
 
@@ -38,7 +38,7 @@ static void note_add(char *note, const struct output *output, const struct show_
     char value[NOTE_BYTES];
     size_t len = strlen(note);
     (void)show_value(output, field, row, value, sizeof value);
-    for (char *at = value; field->title[0] == 0 && (at = strchr(at, '_')) != NULL;) {
+    for (char *at = value; field->title[0] == 0 && (at = strchr(at, '_')) != nullptr;) {
         *at = ' ';
     }
     if (value[0] != 0) {
@@ -70,7 +70,7 @@ static void row_describe_end(json_t *row, char *note, const struct output *outpu
     if (field_number(row, "exit_code") != 0) {
         note_add(note, output, &exit_code, row);
     }
-    if (json_object_get(row, "host") == NULL) {
+    if (json_object_get(row, "host") == nullptr) {
         (void)json_object_set(row, "host", json_object_get(row, "holder"));
     }
 }
@@ -102,7 +102,7 @@ static void firing_add(json_t *rows, json_t *row, const struct output *output)
         note_add(note, output, &reason, row);
     }
     row_describe_end(row, note, output);
-    for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
+    for (size_t i = 0; i < _Countof(details); i++) {
         note_add(note, output, &details[i], row);
     }
     row_add(rows, row, show_is_skipped(row) ? "skipped" : show_state(row, result_string(row, "state")), note,
@@ -133,7 +133,7 @@ static void rows_keep_columns(json_t *rows, size_t first, const struct show_fiel
     for (size_t i = first; i < json_array_size(rows); i++) {
         const json_t *row = json_array_get(rows, i);
         json_t *kept = json_pack("{s:O*}", "token", json_object_get(row, "token"));
-        for (const struct show_field *column = columns; column->title != NULL; column++) {
+        for (const struct show_field *column = columns; column->title != nullptr; column++) {
             (void)json_object_set(kept, column->key, json_object_get(row, column->key));
         }
         (void)json_array_set_new(rows, i, kept);
@@ -146,12 +146,12 @@ static bool rounds_add(struct request *request, const char *id, struct history_r
 {
     struct round_pages pages = {.request = request, .job = id};
     size_t n_others = json_array_size(rows);
-    for (const json_t *rounds; (rounds = round_pages_next(&pages)) != NULL;) {
+    for (const json_t *rounds; (rounds = round_pages_next(&pages)) != nullptr;) {
         size_t first = json_array_size(rows);
         for (size_t i = 0; i < json_array_size(rounds); i++) {
             firings_add(rows, json_object_get(json_array_get(rounds, i), "hosts"), &request->output);
         }
-        if (range.columns != NULL) {
+        if (range.columns != nullptr) {
             rows_keep_columns(rows, first, range.columns);
         }
         if (first - n_others >= range.limit || rows_are_before(rows, first, range.since_ms)) {
@@ -183,7 +183,7 @@ static json_t *rows_find_run(const json_t *rows, const json_t *run)
             return json_array_get(rows, i);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Returns the text for a run's RESULT column. A client can acquire a lock with "release": false, and let it expire on
@@ -211,10 +211,10 @@ void history_add_runs(struct request *request, const char *id, json_t *rows)
         /* If the holder let the lock expire on purpose, the firing's duration is that of the lock and not of the job,
          * so hide it. `firing_add` can't always do that: once the holder has reported a result afterwards, only the
          * run's record still shows that the lock expired. */
-        if (firing != NULL && show_was_left_to_expire(run)) {
+        if (firing != nullptr && show_was_left_to_expire(run)) {
             (void)json_object_del(firing, "duration_ms");
         }
-        if (firing != NULL || (strcmp(result, "abandoned") == 0 && message[0] == 0)) {
+        if (firing != nullptr || (strcmp(result, "abandoned") == 0 && message[0] == 0)) {
             continue;
         }
         (void)json_object_set_new(run, "kind", json_string("run"));
@@ -242,7 +242,7 @@ static void action_add(json_t *rows, json_t *row, const char *id, const struct o
     if (!text_is_same(result_string(row, "subject"), id)) {
         note_add(note, output, &scope, row);
     }
-    for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
+    for (size_t i = 0; i < _Countof(details); i++) {
         note_add(note, output, &details[i], row);
     }
     char reason[NOTE_BYTES];
@@ -254,7 +254,7 @@ void history_add_actions(struct request *request, const char *id, json_t *rows)
 {
     struct pages pages = {
         .request = request, .path = request_query(request_path("/actions", "", ""), "schedule", id), .key = "actions"};
-    for (json_t *row; request->code == 0 && (row = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+    for (json_t *row; request->code == 0 && (row = pages_peek(&pages)) != nullptr; pages_advance(&pages)) {
         action_add(rows, row, id, &request->output);
     }
     pages_close(&pages);

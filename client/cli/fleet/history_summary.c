@@ -17,7 +17,7 @@ static const struct show_field fields[] = {
     {"USUAL", "usual_duration_ms", SHOW_RUNTIME, false},
     {"LONGEST", "longest_duration_ms", SHOW_RUNTIME, false},
     {"DATA SINCE", "note", SHOW_TEXT, false},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 static const struct show_field reach = {"", "data_since", SHOW_INSTANT, false};
@@ -63,7 +63,7 @@ static void summary_set_reach(json_t *summary, const struct output *output, int6
 static json_t *job_summarize(const json_t *job, const json_t *rows, const struct output *output, int64_t since_ms)
 {
     int64_t *durations_ms = calloc(json_array_size(rows) + 1, sizeof *durations_ms);
-    if (durations_ms == NULL) {
+    if (durations_ms == nullptr) {
         abort();
     }
     size_t n = 0;
@@ -88,8 +88,8 @@ static json_t *job_summarize(const json_t *job, const json_t *rows, const struct
     qsort(durations_ms, n, sizeof *durations_ms, compare_durations);
     json_t *summary = json_pack("{s:s, s:I, s:I, s:o?, s:o?}", "id", result_string(job, "id"), "successes",
                                 (json_int_t)successes, "problems", (json_int_t)problems, "usual_duration_ms",
-                                n > 0 ? json_integer(durations_ms[(n - 1) / 2]) : NULL, "longest_duration_ms",
-                                n > 0 ? json_integer(durations_ms[n - 1]) : NULL);
+                                n > 0 ? json_integer(durations_ms[(n - 1) / 2]) : nullptr, "longest_duration_ms",
+                                n > 0 ? json_integer(durations_ms[n - 1]) : nullptr);
     free(durations_ms);
     summary_set_reach(summary, output, oldest_ms, since_ms);
     return summary;
@@ -113,7 +113,7 @@ static json_t *job_read_summary(struct request *request, const json_t *job, cons
 {
     const int64_t since_ms = *(const int64_t *)context;
     json_t *rows = json_array();
-    history_add_firings(request, result_string(job, "id"), job, (struct history_range){since_ms, OPTION_ABSENT, NULL},
+    history_add_firings(request, result_string(job, "id"), job, (struct history_range){since_ms, OPTION_ABSENT, nullptr},
                         rows);
     if (json_array_size(rows) == 0) {
         history_add_runs(request, result_string(job, "id"), rows);
@@ -130,10 +130,10 @@ void history_summary(struct request *request, int64_t since_ms)
     struct held_listing summaries;
     held_listing_open(&summaries, request, &layout);
     struct pages pages;
-    (void)collection_list(&pages, request, &collection_jobs, NULL, NULL);
-    while (request->code == 0 && pages_peek(&pages) != NULL) {
+    (void)collection_list(&pages, request, &collection_jobs, nullptr, nullptr);
+    while (request->code == 0 && pages_peek(&pages) != nullptr) {
         json_t *jobs = json_array();
-        for (json_t *job; json_array_size(jobs) < BATCH_JOBS && (job = pages_peek(&pages)) != NULL;
+        for (json_t *job; json_array_size(jobs) < BATCH_JOBS && (job = pages_peek(&pages)) != nullptr;
              pages_advance(&pages)) {
             (void)json_array_append(jobs, job);
         }

@@ -27,7 +27,7 @@ static const struct show_field list_fields[] = {
     {"CANNOT START", "cannot_start", SHOW_TEXT, false},
     {"AGENTS DOWN", "agents", SHOW_TEXT, false},
     {"REBOOT", "reboot", SHOW_TEXT, false},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 /* Replaces the host's array `key` by a string with the comma-separated names of its items. If `state` is not NULL, only
@@ -35,10 +35,10 @@ static const struct show_field list_fields[] = {
 static void names_flatten(const struct output *output, json_t *host, const char *key, const char *name_key,
                           const char *state)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t size = 0;
     FILE *list = open_memstream(&text, &size);
-    if (list == NULL) {
+    if (list == nullptr) {
         abort();
     }
     const json_t *items = json_object_get(host, key);
@@ -46,7 +46,7 @@ static void names_flatten(const struct output *output, json_t *host, const char 
     size_t count = 0;
     for (size_t i = 0; i < json_array_size(items); i++) {
         const json_t *item = json_array_get(items, i);
-        if ((state == NULL || result_has_string(item, "state", state)) && count++ < most) {
+        if ((state == nullptr || result_has_string(item, "state", state)) && count++ < most) {
             (void)fprintf(list, "%s%s", count > 1 ? "," : "", result_string(item, name_key));
         }
     }
@@ -65,7 +65,7 @@ static void last_seen_shorten(json_t *host)
     char age[32] = "";
     int64_t at_s;
     if (!result_has_string(host, "state", "up") && datetime_parse(result_string(host, "last_seen_at"), &at_s)) {
-        duration_format(duration_coarse((uint64_t)MAX(time(NULL) - at_s, 0) * 1000), age, sizeof age);
+        duration_format(duration_coarse((uint64_t)MAX(time(nullptr) - at_s, 0) * 1000), age, sizeof age);
     }
     json_object_set_new(host, "last_seen_at", age[0] != 0 ? json_sprintf("%s ago", age) : json_null());
 }
@@ -87,10 +87,10 @@ static void state_add_rejection(json_t *summary, const json_t *host)
     const json_t *agents = json_object_get(host, "agents");
     for (size_t i = 0; i < json_array_size(agents); i++) {
         const json_t *agent = json_array_get(agents, i);
-        const char *note = json_object_get(agent, "rejected") != NULL     ? "file rejected"
-                           : json_object_get(agent, "over_limit") != NULL ? "over limit"
-                                                                          : NULL;
-        if (note != NULL) {
+        const char *note = json_object_get(agent, "rejected") != nullptr     ? "file rejected"
+                           : json_object_get(agent, "over_limit") != nullptr ? "over limit"
+                                                                          : nullptr;
+        if (note != nullptr) {
             json_object_set_new(summary, "state", json_sprintf("%s, %s", result_string(host, "state"), note));
             return;
         }
@@ -102,8 +102,8 @@ static json_t *host_summary(const struct output *output, json_t *host)
     json_t *summary = json_object();
     json_object_update(summary, host);
     reboot_describe(output, summary);
-    names_flatten(output, summary, "running", "schedule_id", NULL);
-    names_flatten(output, summary, "cannot_start", "id", NULL);
+    names_flatten(output, summary, "running", "schedule_id", nullptr);
+    names_flatten(output, summary, "cannot_start", "id", nullptr);
     names_flatten(output, summary, "agents", "name", "down");
     /* A terminal gets a shorter row: an age instead of a timestamp, and no list of down agents if the whole host is
      * down. Its STATE column also notes an agent that has rejected a file or is over a limit. */
@@ -119,7 +119,7 @@ static void list_print(struct pages *pages, const char *prefix)
 {
     const struct list_layout layout = {
         .fields = list_fields,
-        .none = prefix != NULL ? "no agent has such a job: start one, or remove the job with baton schedule rm --purge"
+        .none = prefix != nullptr ? "no agent has such a job: start one, or remove the job with baton schedule rm --purge"
                                : "no agent has reported; hosts that only use baton run or a library are not listed",
         .base_columns = PIPED_COLUMNS,
         .summarize = host_summary};
@@ -134,7 +134,7 @@ static void list_print(struct pages *pages, const char *prefix)
     }
     struct listing listing;
     listing_open(&listing, request, &layout);
-    for (json_t *host; (host = pages_peek(pages)) != NULL; pages_advance(pages)) {
+    for (json_t *host; (host = pages_peek(pages)) != nullptr; pages_advance(pages)) {
         listing_add(&listing, host);
     }
     listing_close(&listing);
@@ -148,7 +148,7 @@ static void host_print(const struct output *output, const json_t *host)
         {"host", "name", SHOW_TEXT, false},       {"state", "state", SHOW_OUTCOME, false},
         {"since", "since", SHOW_INSTANT, false},  {"last seen", "last_seen_at", SHOW_INSTANT, false},
         {"version", "version", SHOW_TEXT, false}, {"drained", "drained", SHOW_YES, false},
-        {"reboot", "reboot", SHOW_TEXT, false},   {NULL, NULL, SHOW_TEXT, false},
+        {"reboot", "reboot", SHOW_TEXT, false},   {nullptr, nullptr, SHOW_TEXT, false},
     };
     static const struct {
         const char *title;
@@ -180,7 +180,7 @@ static void host_print(const struct output *output, const json_t *host)
     };
     struct table *table = show_record_open(output);
     show_record_lines(table, output, fields, host);
-    for (size_t i = 0; i < sizeof sections / sizeof sections[0]; i++) {
+    for (size_t i = 0; i < _Countof(sections); i++) {
         const json_t *value = json_object_get(host, sections[i].key);
         for (size_t at = 0; at < (json_is_object(value) ? 1 : json_array_size(value)); at++) {
             const json_t *item = json_is_object(value) ? value : json_array_get(value, at);
@@ -197,24 +197,24 @@ static void hosts_show(struct request *request, const char *prefix)
 {
     if (request->arguments.count == 0) {
         struct pages pages;
-        if (collection_list(&pages, request, &collection_hosts, NULL, prefix)) {
+        if (collection_list(&pages, request, &collection_hosts, nullptr, prefix)) {
             list_print(&pages, prefix);
         }
         pages_close(&pages);
         return;
     }
-    json_t *host = lookup_call(request, &collection_hosts, "GET", "", NULL);
-    if (host != NULL && !request->common.json) {
+    json_t *host = lookup_call(request, &collection_hosts, "GET", "", nullptr);
+    if (host != nullptr && !request->common.json) {
         reboot_describe(&request->output, host);
         host_print(&request->output, host);
     }
-    request_print(request, host, NULL);
+    request_print(request, host, nullptr);
 }
 
 int fleet_hosts(int argc, char **argv)
 {
     struct request request;
-    const char *prefix = NULL;
+    const char *prefix = nullptr;
     const struct option_entry options[] = {
         {"prefix", 0, "PREFIX", "list only the hosts that have a job that begins with PREFIX", .text = &prefix},
         {0},
@@ -261,7 +261,7 @@ int fleet_host_rm(int argc, char **argv)
                  "unaffected. A job that has no other host stays no_host until baton schedule rm --purge removes it.",
         .example = "baton host rm db-1"};
     if (request_open(&request, &usage, argc, argv)) {
-        request_print(&request, lookup_call(&request, &collection_hosts, "DELETE", "", NULL), NULL);
+        request_print(&request, lookup_call(&request, &collection_hosts, "DELETE", "", nullptr), nullptr);
         if (request.code == 0) {
             host_warn_if_up(&request);
         }

@@ -14,29 +14,29 @@
 static const struct part timetable[] = {{"", "cron", SHOW_TEXT, ""},
                                         {"@every ", "every_ms", SHOW_DURATION, ""},
                                         {"", "timezone", SHOW_TEXT, ""},
-                                        {NULL, NULL, SHOW_TEXT, NULL}};
+                                        {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part holder[] = {{"on ", "holder", SHOW_TEXT, ""},
                                      {"token ", "token", SHOW_NUMBER, ""},
                                      {"since ", "started_at", SHOW_INSTANT, ""},
                                      {"", "phase", SHOW_TEXT, ""},
-                                     {NULL, NULL, SHOW_TEXT, NULL}};
+                                     {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part host[] = {{"", "name", SHOW_TEXT, ""},
                                    {"", "state", SHOW_TEXT, ""},
                                    {"drained: ", "drained", SHOW_FLAG, ""},
                                    {"rebooting: ", "rebooting", SHOW_FLAG, ""},
                                    {"cannot start it: ", "cannot_start", SHOW_TEXT, ""},
-                                   {NULL, NULL, SHOW_TEXT, NULL}};
+                                   {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part freeze[] = {
-    {"", "reason", SHOW_TEXT, ""}, {"until ", "expires_at", SHOW_ZONED, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+    {"", "reason", SHOW_TEXT, ""}, {"until ", "expires_at", SHOW_ZONED, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part whole_pause[] = {
     {"from ", "starts_at", SHOW_ZONED, ""}, {"until ", "expires_at", SHOW_ZONED, ""}, {"for ", "scope", SHOW_TEXT, ""},
-    {"by ", "actor", SHOW_TEXT, ""},        {"", "reason", SHOW_REMARK, ""},          {NULL, NULL, SHOW_TEXT, NULL}};
+    {"by ", "actor", SHOW_TEXT, ""},        {"", "reason", SHOW_REMARK, ""},          {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part problem[] = {{"", "at", SHOW_INSTANT, ""},
                                       {"", "state", SHOW_TEXT, ""},
                                       {"", "reason", SHOW_CAUSE, ""},
                                       {"on ", "holder", SHOW_TEXT, ""},
                                       {"exit code ", "exit_code", SHOW_NUMBER, ""},
-                                      {NULL, NULL, SHOW_TEXT, NULL}};
+                                      {nullptr, nullptr, SHOW_TEXT, nullptr}};
 
 static const struct show_field facts[] = {
     {"next firing", "next_at", SHOW_INSTANT, false},
@@ -48,7 +48,7 @@ static const struct show_field facts[] = {
     {"group", "group", SHOW_TEXT, false},
     {"description", "description", SHOW_TEXT, false},
     {"source", "source", SHOW_TEXT, false},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 /* Adds a table row with `title` for each non-empty line of `text`. An empty text adds no row. */
@@ -95,7 +95,7 @@ static void pause_add(struct table *table, const struct output *output, const js
 static void round_add(struct table *table, const struct output *output, const json_t *round)
 {
     static const struct part summary[] = {
-        {"", "planned_at", SHOW_INSTANT, ""}, {"", "text", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+        {"", "planned_at", SHOW_INSTANT, ""}, {"", "text", SHOW_TEXT, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
     static const struct part turn[] = {{"", "host", SHOW_TEXT, ""},
                                        {"", "state", SHOW_OUTCOME, ""},
                                        {"", "unreported", SHOW_UNREPORTED, ""},
@@ -108,7 +108,7 @@ static void round_add(struct table *table, const struct output *output, const js
                                        {"exit code ", "exit_code", SHOW_NUMBER, ""},
                                        {"started ", "started_at", SHOW_INSTANT, ""},
                                        {"", "message", SHOW_TEXT, ""},
-                                       {NULL, NULL, SHOW_TEXT, NULL}};
+                                       {nullptr, nullptr, SHOW_TEXT, nullptr}};
     phrases_add(table, output, "round", summary, round);
     const json_t *hosts = json_object_get(round, "hosts");
     for (size_t i = 0; i < json_array_size(hosts); i++) {
@@ -141,7 +141,7 @@ static void open_firings_add(struct table *table, const struct output *output, c
                                         {"waits for ", "waits_for", SHOW_TEXT, ""},
                                         {"so far ", "pending_reason", SHOW_TEXT, ""},
                                         {"", "message", SHOW_TEXT, ""},
-                                        {NULL, NULL, SHOW_TEXT, NULL}};
+                                        {nullptr, nullptr, SHOW_TEXT, nullptr}};
     for (size_t i = 0; i < json_array_size(recent); i++) {
         json_t *record = json_copy(json_array_get(recent, i));
         if (result_has_string(record, "state", "open") && result_string(record, "host")[0] == 0) {
@@ -197,7 +197,7 @@ static void job_print(const struct output *output, const json_t *job)
     phrases_add(table, output, "running", holder, json_object_get(job, "holders"));
     phrases_add(table, output, "timetable", timetable, job);
     phrases_add(table, output, "constraints", constraints_parts, json_object_get(job, "constraints"));
-    for (const struct show_field *field = facts; field->title != NULL; field++) {
+    for (const struct show_field *field = facts; field->title != nullptr; field++) {
         char text[2048];
         (void)show_value(output, field, job, text, sizeof text);
         lines_add(table, field->title, text);
@@ -222,10 +222,10 @@ static void job_print(const struct output *output, const json_t *job)
 
 void fleet_job_show(struct request *request, bool is_strict)
 {
-    json_t *job = lookup_call(request, &collection_jobs, "GET", "", NULL);
-    if (job != NULL && request->common.json) {
+    json_t *job = lookup_call(request, &collection_jobs, "GET", "", nullptr);
+    if (job != nullptr && request->common.json) {
         output_json(&request->output, job);
-    } else if (job != NULL) {
+    } else if (job != nullptr) {
         round_expand(request, job);
         job_print(&request->output, job);
     }

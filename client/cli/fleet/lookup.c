@@ -24,7 +24,7 @@ json_t *field_instant_new(int64_t at_s)
 {
     char instant[32] = "";
     struct tm utc;
-    if (gmtime_r(&(time_t){at_s}, &utc) != NULL) {
+    if (gmtime_r(&(time_t){at_s}, &utc) != nullptr) {
         (void)strftime(instant, sizeof instant, "%Y-%m-%dT%H:%M:%S.000Z", &utc);
     }
     return json_string(instant);
@@ -41,21 +41,21 @@ json_t *lookup_send(struct request *request, const struct collection *collection
                     struct baton_call *call)
 {
     struct baton_result result;
-    json_t *response = NULL;
+    json_t *response = nullptr;
     (void)baton_call(request->client, call, &response, &result);
     if (request_is_not_found(&result)) {
         char sentence[512];
         (void)snprintf(sentence, sizeof sentence, "there is no %s %.256s", noun, request->arguments.list[0]);
         lookup_suggest(request, collection, sentence);
         request_fail(request, EXIT_REFUSED);
-        if (request->common.json && response != NULL) {
+        if (request->common.json && response != nullptr) {
             output_json(&request->output, response);
         }
     } else if (request_check(request, &result, response)) {
         return response;
     }
     json_decref(response);
-    return NULL;
+    return nullptr;
 }
 
 json_t *lookup_call(struct request *request, const struct collection *collection, const char *method,
@@ -65,7 +65,7 @@ json_t *lookup_call(struct request *request, const struct collection *collection
     if (name[0] == 0) {
         command_complain("the name of the %s is empty", collection->noun);
         request_fail(request, EXIT_USAGE);
-        return NULL;
+        return nullptr;
     }
     char *path = request_path(collection->item_path, name, suffix);
     struct baton_call call = {.method = method, .path = path, .body = body, .may_repeat = true};
@@ -76,25 +76,25 @@ json_t *lookup_call(struct request *request, const struct collection *collection
 
 json_t *lookup_peek_job(const struct request *request, const char *id)
 {
-    return request->code == 0 ? request_peek(request->client, request_path(collection_jobs.item_path, id, "")) : NULL;
+    return request->code == 0 ? request_peek(request->client, request_path(collection_jobs.item_path, id, "")) : nullptr;
 }
 
 json_t *lookup_poll(struct request *request, char *path, long delay_ms)
 {
     struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
     struct baton_result result;
-    json_t *response = NULL;
+    json_t *response = nullptr;
     uint64_t give_up_ns = deadline_now_ns() + OUTAGE_MS * NS_PER_MS;
     do {
         json_decref(response);
-        response = NULL;
-        (void)nanosleep(&(struct timespec){.tv_sec = delay_ms / 1000, .tv_nsec = delay_ms % 1000 * 1000000}, NULL);
+        response = nullptr;
+        (void)nanosleep(&(struct timespec){.tv_sec = delay_ms / 1000, .tv_nsec = delay_ms % 1000 * 1000000}, nullptr);
     } while (baton_call(request->client, &call, &response, &result) == BATON_UNAVAILABLE &&
              deadline_now_ns() < give_up_ns);
     free(path);
     if (request_is_not_found(&result) || !request_check(request, &result, response)) {
         json_decref(response);
-        return NULL;
+        return nullptr;
     }
     return response;
 }
@@ -109,5 +109,5 @@ bool lookup_timetable(const json_t *job, struct zone_cache *zones, int64_t now_s
     }
     const char *name = zone[0] != 0 ? zone : result_string(job, "timezone");
     timetable->zone = zone_cache_get(zones, name[0] != 0 ? name : "UTC", now_s, why, why_size);
-    return timetable->zone != NULL;
+    return timetable->zone != nullptr;
 }

@@ -20,7 +20,7 @@ static const struct show_field fields[] = {
     {"USUAL", "usual_duration_ms", SHOW_TIME, false},
     {"GROUP", "group", SHOW_TEXT, false},
     {"NOTE", "note", SHOW_TEXT, false},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 static json_t *firing_with_note(const struct output *output, json_t *firing)
@@ -29,7 +29,7 @@ static json_t *firing_with_note(const struct output *output, json_t *firing)
         {"", "pause", SHOW_TEXT, ""},         {"halted by ", "halted_by", SHOW_TEXT, ""},
         {"on ", "hosts", SHOW_TEXT, " host"}, {"", "round_duration_ms", SHOW_TIME, " in all"},
         {"meets ", "meets", SHOW_WORDS, ""},  {"then ", "unlisted", SHOW_PLURAL, " more"},
-        {NULL, NULL, SHOW_TEXT, NULL}};
+        {nullptr, nullptr, SHOW_TEXT, nullptr}};
     char note[2048];
     json_object_set_new(firing, "pause", json_string(field_flag(firing, "paused") ? "paused" : ""));
     phrase(output, parts, firing, note, sizeof note);
@@ -47,19 +47,19 @@ static void firings_print(struct request *request, struct forecast *forecast, ui
     static const struct list_layout layout = {.fields = fields, .none = "no job is due", .summarize = firing_with_note};
     json_t *firings = json_array();
     json_t *firing;
-    while ((firing = forecast_next(forecast)) != NULL && json_array_size(firings) < limit) {
+    while ((firing = forecast_next(forecast)) != nullptr && json_array_size(firings) < limit) {
         json_array_append_new(firings, firing);
     }
-    if (round != NULL) {
+    if (round != nullptr) {
         (void)json_object_set(json_array_get(firings, 0), "round_duration_ms", json_object_get(round, "duration_ms"));
     }
     listing_print_response(
-        request, json_pack("{s:O, s:b, s:O*}", "firings", firings, "truncated", firing != NULL, "round", round),
+        request, json_pack("{s:O, s:b, s:O*}", "firings", firings, "truncated", firing != nullptr, "round", round),
         "firings", &layout);
-    if (round != NULL && !request->common.json) {
+    if (round != nullptr && !request->common.json) {
         next_round_print(request, round);
     }
-    if (firing != NULL && !request->common.json && output_flush(&request->output)) {
+    if (firing != nullptr && !request->common.json && output_flush(&request->output)) {
         command_complain("more firings follow: raise --limit, or select jobs with --prefix");
     }
     json_decref(firing);
@@ -69,7 +69,7 @@ static void firings_print(struct request *request, struct forecast *forecast, ui
 static void slots_read(struct request *request, json_t *slots)
 {
     struct pages pages = {.request = request, .path = request_path("/groups", "", ""), .key = "groups"};
-    for (const json_t *group; (group = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+    for (const json_t *group; (group = pages_peek(&pages)) != nullptr; pages_advance(&pages)) {
         json_object_set_new(slots, result_string(group, "name"), json_integer(field_number(group, "slots")));
     }
     pages_close(&pages);
@@ -102,34 +102,34 @@ static int64_t default_until_s(const json_t *job, int64_t now_s)
  * compete for the slots of concurrency groups. */
 static void next_show(struct request *request, struct forecast_options options, uint64_t span_ms, uint64_t limit)
 {
-    json_t *named = options.id != NULL ? lookup_call(request, &collection_jobs, "GET", "", NULL) : NULL;
+    json_t *named = options.id != nullptr ? lookup_call(request, &collection_jobs, "GET", "", nullptr) : nullptr;
     if (request->code != 0) {
         return;
     }
     struct pages pages;
     (void)collection_list_timetabled_jobs(&pages, request);
     if (!datetime_parse(result_string(pages.page, "now"), &options.now_s)) {
-        options.now_s = time(NULL);
+        options.now_s = time(nullptr);
     }
     options.until_s =
         span_ms == OPTION_ABSENT ? default_until_s(named, options.now_s) : options.now_s + (int64_t)(span_ms / 1000);
     options.slots = json_object();
     slots_read(request, options.slots);
     struct forecast *forecast = forecast_open(&options);
-    for (const json_t *job; (job = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
-        if (named == NULL || !result_has_string(job, "id", options.id)) {
+    for (const json_t *job; (job = pages_peek(&pages)) != nullptr; pages_advance(&pages)) {
+        if (named == nullptr || !result_has_string(job, "id", options.id)) {
             job_add(request, forecast, job, options.slots);
         }
     }
     /* The named job is added separately, because it may be one host of a rolling job (JOB@HOST), which the list of jobs
      * doesn't contain. */
-    if (named != NULL) {
+    if (named != nullptr) {
         job_add(request, forecast, named, options.slots);
     }
     pages_close(&pages);
     json_t *round = request->code == 0 && rolling_is_job(named)
                         ? next_round_read(request, named, options.slots, options.now_s)
-                        : NULL;
+                        : nullptr;
     if (request->code == 0) {
         firings_print(request, forecast, limit, round);
     }
@@ -148,7 +148,7 @@ int fleet_next(int argc, char **argv)
     const struct option_entry options[] = {
         {"for", 0, "DUR", "how far to look ahead (default: 24h)", .duration_ms = &span_ms},
         {"prefix", 0, "PREFIX", "only the jobs that begin with PREFIX", .text = &wanted.prefix},
-        {"all", 'a', NULL, "list every firing of a job that has over 100, not only the first 3",
+        {"all", 'a', nullptr, "list every firing of a job that has over 100, not only the first 3",
          .flag = &wanted.lists_all},
         {"limit", 'n', "N", "at most N firings in all (default: 1000)", .number = &limit},
         {0},
@@ -174,7 +174,7 @@ int fleet_next(int argc, char **argv)
         if (span_ms < 1000 || (span_ms != OPTION_ABSENT && span_ms > (uint64_t)SPAN_MAX_DAYS * DAY_MS) || limit == 0) {
             command_complain("--for must be between 1s and %dd, and --limit at least 1", SPAN_MAX_DAYS);
             request_fail(&request, EXIT_USAGE);
-        } else if (wanted.id != NULL && wanted.prefix[0] != 0) {
+        } else if (wanted.id != nullptr && wanted.prefix[0] != 0) {
             command_complain("give either JOB or --prefix");
             request_fail(&request, EXIT_USAGE);
         } else {

@@ -64,7 +64,7 @@ struct plan {
 static void *checked_calloc(size_t count, size_t size)
 {
     void *memory = calloc(count + 1, size);
-    if (memory == NULL) {
+    if (memory == nullptr) {
         abort();
     }
     return memory;
@@ -193,10 +193,10 @@ static const char *turn_find_exclusion(const struct turn *turn, const json_t *ro
     if (turn->has_agent && strcmp(agent, "up") != 0 && !field_flag(row, "rebooting")) {
         return agent;
     }
-    if (timetable == NULL) {
+    if (timetable == nullptr) {
         return "removed";
     }
-    return instant_or(timetable, "next_at", NEVER_S) != plan->planned_s ? "not_due" : NULL;
+    return instant_or(timetable, "next_at", NEVER_S) != plan->planned_s ? "not_due" : nullptr;
 }
 
 static json_t *end_new(const struct plan *plan, int64_t end_s)
@@ -214,7 +214,7 @@ static void plan_add_host(struct plan *plan, const json_t *row)
                           .rank = field_number(row, "rank"),
                           .drain_end_s = drain_end_s(plan, row),
                           .timing.stage = json_is_integer(stage) ? json_integer_value(stage) : NO_STAGE};
-    (void)name_participant(result_string(plan->job, "id"), result_string(row, "host"), turn->participant, NULL);
+    (void)name_participant(result_string(plan->job, "id"), result_string(row, "host"), turn->participant, nullptr);
     const json_t *timetable = json_object_get(plan->timetables, turn->participant);
     turn->exclusion = turn_find_exclusion(turn, row, timetable);
     turn->free_ms = turn_find_free_ms(turn, 0);
@@ -224,7 +224,7 @@ static void plan_add_host(struct plan *plan, const json_t *row)
                            "left_out", "halts", field_flag(row, "halts"), "paused_until",
                            end_new(plan, pause_end_s(plan, turn->participant, plan->begin_s)), "drained_until",
                            end_new(plan, turn->drain_end_s));
-    plan->n_undrained += timetable != NULL && turn->drain_end_s <= plan->begin_s;
+    plan->n_undrained += timetable != nullptr && turn->drain_end_s <= plan->begin_s;
     plan->is_skipped = plan->is_skipped || turn_ends_round(turn, timetable);
 }
 
@@ -247,13 +247,13 @@ static struct round_slots *plan_join_group(struct plan *plan, const char *name)
 {
     if (name[0] == 0) {
         plan->n_ungrouped++;
-        return NULL;
+        return nullptr;
     }
     struct group *group = plan->groups;
-    while (group->name != NULL && strcmp(group->name, name) != 0) {
+    while (group->name != nullptr && strcmp(group->name, name) != 0) {
         group++;
     }
-    if (group->name == NULL) {
+    if (group->name == nullptr) {
         *group = (struct group){.name = name, .slots.count = group_count_slots(plan->slots, name)};
         plan->n_groups++;
     }
@@ -267,10 +267,10 @@ static void plan_admit_hosts(struct plan *plan)
 {
     for (struct turn *turn = plan->turns; turn < plan->turns + plan->n_turns; turn++) {
         const json_t *timetable = json_object_get(plan->timetables, turn->participant);
-        if (turn->exclusion == NULL && turn->has_agent && plan->is_skipped) {
+        if (turn->exclusion == nullptr && turn->has_agent && plan->is_skipped) {
             turn->exclusion = "paused";
         }
-        if (turn->exclusion != NULL) {
+        if (turn->exclusion != nullptr) {
             json_object_set_new(turn->host, "left_out", json_string(turn->exclusion));
             continue;
         }
@@ -287,8 +287,8 @@ static int turn_compare(const void *left, const void *right)
 {
     const struct turn *a = left;
     const struct turn *b = right;
-    if ((a->exclusion == NULL) != (b->exclusion == NULL)) {
-        return a->exclusion != NULL ? 1 : -1;
+    if ((a->exclusion == nullptr) != (b->exclusion == nullptr)) {
+        return a->exclusion != nullptr ? 1 : -1;
     }
     if (a->timing.start_ms != b->timing.start_ms) {
         return a->timing.start_ms < b->timing.start_ms ? -1 : 1;
@@ -316,7 +316,7 @@ static void plan_number_turns(struct plan *plan)
     struct turn *turns = plan->turns;
     qsort(turns, plan->n_turns, sizeof *turns, turn_compare);
     size_t first = 0;
-    for (size_t i = 0; i < plan->n_turns && turns[i].exclusion == NULL; i++) {
+    for (size_t i = 0; i < plan->n_turns && turns[i].exclusion == nullptr; i++) {
         if (!turns_are_tied(&turns[i], &turns[first])) {
             first = i;
         }
@@ -356,7 +356,7 @@ static int64_t plan_time_turns(struct plan *plan, int64_t host_ms)
                                   .pause_ms = field_number(json_object_get(plan->job, "constraints"), "pause_ms"),
                                   .find_free_ms = turn_find_free_ms};
     qsort(plan->turns, plan->n_turns, sizeof *plan->turns, turn_compare);
-    for (struct turn *turn = plan->turns; turn < plan->turns + plan->n_turns && turn->exclusion == NULL; turn++) {
+    for (struct turn *turn = plan->turns; turn < plan->turns + plan->n_turns && turn->exclusion == nullptr; turn++) {
         turn->timing.context = turn;
         timing.turns[timing.n_turns++] = &turn->timing;
     }
@@ -401,8 +401,8 @@ static json_t *list_read(struct request *request, char *path, const char *key)
 {
     struct pages pages = {.request = request, .path = path, .key = key};
     (void)pages_peek(&pages);
-    json_t *rows = pages.page != NULL ? json_array() : NULL;
-    for (json_t *row; (row = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+    json_t *rows = pages.page != nullptr ? json_array() : nullptr;
+    for (json_t *row; (row = pages_peek(&pages)) != nullptr; pages_advance(&pages)) {
         json_array_append(rows, row);
     }
     pages_close(&pages);
@@ -441,8 +441,8 @@ json_t *next_round_read(struct request *request, const json_t *job, const json_t
 {
     const char *id = result_string(job, "id");
     json_t *rows = list_read(request, request_path("/report?schedule=", id, ""), "rows");
-    if (rows == NULL) {
-        return NULL;
+    if (rows == nullptr) {
+        return nullptr;
     }
     struct plan plan = {.request = request,
                         .job = job,
@@ -493,7 +493,7 @@ static json_t *host_with_note(const struct output *output, json_t *host)
                                         {"drained until ", "drained_until", SHOW_INSTANT, ""},
                                         {"", "halts", SHOW_KEY, " the job"},
                                         {"stage ", "doubt", SHOW_TEXT, ""},
-                                        {NULL, NULL, SHOW_TEXT, NULL}};
+                                        {nullptr, nullptr, SHOW_TEXT, nullptr}};
     char note[512];
     json_t *row = json_copy(host);
     if (json_is_string(json_object_get(row, "left_out"))) {
@@ -513,7 +513,7 @@ void next_round_print(struct request *request, const json_t *round)
                                                {"HOST", "host", SHOW_TEXT, false},
                                                {"STAGE", "stage", SHOW_NUMBER, false},
                                                {"NOTE", "note", SHOW_TEXT, false},
-                                               {NULL, NULL, SHOW_TEXT, false}};
+                                               {nullptr, nullptr, SHOW_TEXT, false}};
     static const struct list_layout layout = {
         .fields = fields, .none = "no host has the job", .summarize = host_with_note};
     if (request->output.is_terminal) {

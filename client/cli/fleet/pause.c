@@ -16,7 +16,7 @@
 
 static bool is_pattern(const char *id)
 {
-    return strchr(id, '*') != NULL;
+    return strchr(id, '*') != nullptr;
 }
 
 /* Fails the request if the job is unknown. A prefix pattern is not checked. */
@@ -26,7 +26,7 @@ static void job_require(struct request *request, const char *id)
         return;
     }
     json_t *job = request_try(request, "GET", request_path(collection_jobs.item_path, id, ""));
-    if (job == NULL && request->code == 0) {
+    if (job == nullptr && request->code == 0) {
         char names[SUGGESTION_BYTES];
         suggest_names(request->client, &collection_jobs, id, names);
         command_complain("there is no job %.256s%s", id, names[0] != 0 ? names : " (baton freeze takes any name)");
@@ -52,9 +52,9 @@ static bool ids_check(struct request *request)
  * reporting that mistake. */
 static bool time_check_quotes(const struct arguments *arguments, const char *option, const char *value)
 {
-    for (int i = 0; value != NULL && i < arguments->count; i++) {
+    for (int i = 0; value != nullptr && i < arguments->count; i++) {
         const char *word = arguments->list[i];
-        if (strchr(value, ':') == NULL && strchr(word, ':') != NULL && word[strspn(word, "0123456789:")] == 0) {
+        if (strchr(value, ':') == nullptr && strchr(word, ':') != nullptr && word[strspn(word, "0123456789:")] == 0) {
             command_complain("quote the time: %s '%.100s %.100s'", option, value, word);
             return false;
         }
@@ -66,7 +66,7 @@ static bool time_check_quotes(const struct arguments *arguments, const char *opt
 static const char *start_choose(const char *const starts[OPTIONS_ARGUMENTS], const char *command)
 {
     int count = 1;
-    while (count < OPTIONS_ARGUMENTS && starts[count] != NULL) {
+    while (count < OPTIONS_ARGUMENTS && starts[count] != nullptr) {
         count++;
     }
     if (count > 1) {
@@ -90,7 +90,7 @@ static void plan_warn_if_resumed(struct request *request, const json_t *plan)
         return;
     }
     json_t *freeze = request_try(request, "GET", request_path("/freezes/", scope, ""));
-    if (freeze == NULL && request->code == 0) {
+    if (freeze == nullptr && request->code == 0) {
         command_complain(
             "%.256s is not paused: this pause has begun and was ended early, and planning it again changes "
             "nothing; baton pause without --from pauses it now",
@@ -120,8 +120,8 @@ static json_t *plan_find(struct request *request, const char *scope, int64_t sta
     struct pages pages = {
         .request = request, .path = request_query(path, "prefix", result_nonempty(prefix)), .key = "freezes"};
     json_t *start = field_instant_new(start_s);
-    json_t *found = NULL;
-    for (const json_t *plan; found == NULL && (plan = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+    json_t *found = nullptr;
+    for (const json_t *plan; found == nullptr && (plan = pages_peek(&pages)) != nullptr; pages_advance(&pages)) {
         if (result_has_string(plan, "scope", scope) && json_equal(json_object_get(plan, "starts_at"), start)) {
             found = json_deep_copy(plan);
         }
@@ -156,10 +156,10 @@ static bool pause_would_shorten(struct request *request, const char *scope, cons
     /* --until is sent as a duration, so the end that an earlier command set is off by that request's delay. This margin
      * lets the same command run again. */
     enum { UNTIL_MARGIN_MS = 5000 };
-    bool is_planned = period->from != NULL;
+    bool is_planned = period->from != nullptr;
     json_t *old = is_planned ? plan_find(request, scope, period->from_s)
                              : request_try(request, "GET", request_path("/freezes/", scope, ""));
-    int64_t margin_ms = !is_planned && period->until != NULL ? UNTIL_MARGIN_MS : 0;
+    int64_t margin_ms = !is_planned && period->until != nullptr ? UNTIL_MARGIN_MS : 0;
     bool is_longer = field_number(old, is_planned ? "ttl_ms" : "remaining_ms") > (int64_t)period->ttl_ms + margin_ms;
     if (is_longer) {
         longer_pause_report(&request->output, old);
@@ -175,15 +175,15 @@ static void jobs_pause(struct request *request, const struct period *period, con
         {"PAUSED", "scope", SHOW_TEXT, false},
         {"UNTIL", "expires_at", SHOW_ZONED, false},
         {"LEFT", "remaining_ms", SHOW_TIME, false},
-        {NULL, NULL, SHOW_TEXT, false},
+        {nullptr, nullptr, SHOW_TEXT, false},
     };
     static const struct show_field planned_fields[] = {
         {"PAUSED", "scope", SHOW_TEXT, false},
         {"FROM", "starts_at", SHOW_ZONED, false},
         {"UNTIL", "expires_at", SHOW_ZONED, false},
-        {NULL, NULL, SHOW_TEXT, false},
+        {nullptr, nullptr, SHOW_TEXT, false},
     };
-    bool is_planned = period->from != NULL;
+    bool is_planned = period->from != nullptr;
     bool is_any_refused = false;
     json_t *freezes = json_array();
     for (int i = 0; i < request->arguments.count && request->code == 0; i++) {
@@ -200,7 +200,7 @@ static void jobs_pause(struct request *request, const struct period *period, con
                                &(struct list_layout){.fields = is_planned ? planned_fields : fields});
     }
     const json_t *first = json_array_get(freezes, 0);
-    if (is_planned && request->code == 0 && first != NULL && field_number(first, "remaining_ms") == 0) {
+    if (is_planned && request->code == 0 && first != nullptr && field_number(first, "remaining_ms") == 0) {
         command_complain("this pause is already over, so nothing was changed");
     }
     for (size_t i = 0; i < json_array_size(freezes); i++) {
@@ -216,7 +216,7 @@ static bool period_check(const struct arguments *arguments, struct period *perio
         !time_check_quotes(arguments, "--until", period->until)) {
         return false;
     }
-    if (period->until == NULL && period->ttl_ms == OPTION_ABSENT) {
+    if (period->until == nullptr && period->ttl_ms == OPTION_ABSENT) {
         command_complain("a pause needs an end: --until 'monday 06:00' or --for 2h, 2d or 1w (see baton pause --help)");
         return false;
     }
@@ -228,8 +228,8 @@ int fleet_pause(int argc, char **argv)
     struct request request;
     struct period period = {.ttl_ms = OPTION_ABSENT};
     const char *reason = DEFAULT_PAUSE_REASON;
-    const char *actor = NULL;
-    const char *starts[OPTIONS_ARGUMENTS] = {NULL};
+    const char *actor = nullptr;
+    const char *starts[OPTIONS_ARGUMENTS] = {nullptr};
     bool allows_empty = false;
     const struct option_entry options[] = {
         {"from", 0, "TIME", "plan it for this local time, from which --for and --until count", .text = starts,
@@ -237,7 +237,7 @@ int fleet_pause(int argc, char **argv)
         {"for", 0, "DUR", "end the pause after this long, at most 365d; with --from, whole days keep the time of day",
          .duration_ms = &period.ttl_ms, .as_typed = &period.ttl_text},
         {"until", 0, "TIME", PERIOD_UNTIL_HELP, .text = &period.until},
-        {"allow-empty", 0, NULL, "don't warn of a prefix that matches no job yet", .flag = &allows_empty},
+        {"allow-empty", 0, nullptr, "don't warn of a prefix that matches no job yet", .flag = &allows_empty},
         {"reason", 'r', "TEXT", "shown by baton status and to refused clients", .text = &reason},
         ACTOR_OPTION(&actor),
         {0},
@@ -261,10 +261,10 @@ int fleet_pause(int argc, char **argv)
     for (int i = 0; i < request.arguments.count; i++) {
         job_require(&request, request.arguments.list[i]);
     }
-    json_t *body = request.code == 0 ? actor_body(&request, actor, reason) : NULL;
-    if (body != NULL) {
+    json_t *body = request.code == 0 ? actor_body(&request, actor, reason) : nullptr;
+    if (body != nullptr) {
         request_set_number(body, "ttl_ms", period.ttl_ms);
-        if (period.from != NULL) {
+        if (period.from != nullptr) {
             (void)json_object_set_new(body, "starts_at", field_instant_new(period.from_s));
         }
         actor_warn_of_holder(&request, usage.name);
@@ -282,7 +282,7 @@ int fleet_pause(int argc, char **argv)
 static bool freeze_end(struct request *request, const char *scope)
 {
     json_t *response = request_try(request, "DELETE", request_path("/freezes/", scope, ""));
-    bool has_ended = response != NULL;
+    bool has_ended = response != nullptr;
     json_decref(response);
     return has_ended;
 }
@@ -294,7 +294,7 @@ static int64_t pauses_end(struct request *request, const char *id)
     int64_t count = freeze_end(request, id);
     json_t *job = lookup_peek_job(request, id);
     struct pages pages = {.request = request, .path = request_path("/freezes?prefix=", id, "%40"), .key = "freezes"};
-    for (const json_t *freeze; rolling_is_job(job) && (freeze = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+    for (const json_t *freeze; rolling_is_job(job) && (freeze = pages_peek(&pages)) != nullptr; pages_advance(&pages)) {
         count += freeze_end(request, result_string(freeze, "scope"));
     }
     pages_close(&pages);
@@ -318,25 +318,25 @@ void fleet_warn_if_all_stay_paused(struct request *request)
 
 static void job_resume(struct request *request, const char *id, bool is_halt, const char *without)
 {
-    int64_t count = without != NULL ? halt_leave_out(request, without)
+    int64_t count = without != nullptr ? halt_leave_out(request, without)
                     : is_halt       ? halt_end_all(request)
                                     : pauses_end(request, id);
     if (request->code != 0) {
         return;
     }
-    request_print(request, json_pack("{s:I}", "resumed", (json_int_t)count), NULL);
+    request_print(request, json_pack("{s:I}", "resumed", (json_int_t)count), nullptr);
     fleet_warn_if_all_stay_paused(request);
     char lead[512];
     (void)snprintf(lead, sizeof lead, "%.256s is still", id);
     json_t *job = lookup_peek_job(request, id);
     bool is_paused = status_item_warn_of_pause(&request->output, job, lead, "");
     bool is_halted = status_item_warn_of_halt(job, lead);
-    if (without != NULL && !is_halted && field_number(json_object_get(job, "round"), "missed") > 0) {
+    if (without != nullptr && !is_halted && field_number(json_object_get(job, "round"), "missed") > 0) {
         command_complain("the round's window has closed: baton trigger %s --remaining runs the hosts that it left out",
                          id);
     }
     json_decref(job);
-    bool has_no_effect = count == 0 && without == NULL;
+    bool has_no_effect = count == 0 && without == nullptr;
     if (has_no_effect && (is_paused || is_halted)) {
         request_fail(request, EXIT_REFUSED);
     } else if (has_no_effect) {
@@ -346,7 +346,7 @@ static void job_resume(struct request *request, const char *id, bool is_halt, co
 
 static void planned_pause_cancel(struct request *request, const char *id, struct period *period)
 {
-    if (!period_resolve_start(period, time(NULL))) {
+    if (!period_resolve_start(period, time(nullptr))) {
         request_fail(request, EXIT_USAGE);
         return;
     }
@@ -354,9 +354,9 @@ static void planned_pause_cancel(struct request *request, const char *id, struct
     char *path = request_query(request_path("/freezes/", id, ""), "starts_at", json_string_value(start));
     json_t *response = request_try(request, "DELETE", path);
     if (request->code == 0) {
-        request_print(request, json_pack("{s:i}", "cancelled", response != NULL), NULL);
+        request_print(request, json_pack("{s:i}", "cancelled", response != nullptr), nullptr);
     }
-    if (request->code == 0 && response == NULL) {
+    if (request->code == 0 && response == nullptr) {
         command_complain("no pause of %.256s is planned from %.100s: give the job, JOB@HOST or prefix and the time "
                          "that baton freezes --planned lists; baton resume without --from ends one that has begun",
                          id, period->from);
@@ -370,12 +370,12 @@ int fleet_resume(int argc, char **argv)
 {
     struct request request;
     bool is_halt = false;
-    const char *without = NULL;
-    const char *starts[OPTIONS_ARGUMENTS] = {NULL};
+    const char *without = nullptr;
+    const char *starts[OPTIONS_ARGUMENTS] = {nullptr};
     const struct option_entry options[] = {
         {"from", 0, "TIME", "cancel the pause that is planned from this time instead", .text = starts,
          .repeats_max = OPTIONS_ARGUMENTS},
-        {"halt", 0, NULL, "end the halt after a failed host instead, so that the others go on", .flag = &is_halt},
+        {"halt", 0, nullptr, "end the halt after a failed host instead, so that the others go on", .flag = &is_halt},
         {"without", 0, "HOST",
          "go on without this dead host: drain it, and end its halt, also one that\nits lock has yet to cause",
          .text = &without},
@@ -395,9 +395,9 @@ int fleet_resume(int argc, char **argv)
         return request_close(&request);
     }
     struct period period = {.from = start_choose(starts, usage.name)};
-    if (period.from == NULL) {
+    if (period.from == nullptr) {
         job_resume(&request, request.arguments.list[0], is_halt, without);
-    } else if (is_halt || without != NULL) {
+    } else if (is_halt || without != nullptr) {
         command_complain("--from goes with neither --halt nor --without (see baton resume --help)");
         request_fail(&request, EXIT_USAGE);
     } else {
@@ -415,21 +415,21 @@ static void job_stop(struct request *request, const char *id, const json_t *body
         {"TOKEN", "token", SHOW_NUMBER, false},
         {"AFTER", "duration_ms", SHOW_TIME, false},
         {"OCCURRENCE", "occurrence", SHOW_TEXT, true},
-        {NULL, NULL, SHOW_TEXT, false},
+        {nullptr, nullptr, SHOW_TEXT, false},
     };
     char *path = request_path("/schedules/", id, "/stop");
     /* `may_repeat` is not set, because sending the request again could stop the job's next run. */
     json_t *response = lookup_send(request, &collection_jobs, "job",
                                    &(struct baton_call){.method = "POST", .path = path, .body = body});
     free(path);
-    if (response == NULL) {
+    if (response == nullptr) {
         return;
     }
     bool was_running = json_array_size(json_object_get(response, "runs")) > 0;
     long long firings = field_number(response, "stopped");
     listing_print_response(request, response, "runs", &(struct list_layout){.fields = fields});
-    json_t *job = was_running ? lookup_peek_job(request, id) : NULL;
-    if (job != NULL && result_string(job, "source")[0] == 0) { /* no agent's file defines the job */
+    json_t *job = was_running ? lookup_peek_job(request, id) : nullptr;
+    if (job != nullptr && result_string(job, "source")[0] == 0) { /* no agent's file defines the job */
         command_complain(
             "the lock is revoked: baton run ends its command, but a script keeps running until you end it");
     }
@@ -453,7 +453,7 @@ int fleet_stop(int argc, char **argv)
 {
     struct request request;
     const char *reason = DEFAULT_STOP_REASON;
-    const char *actor = NULL;
+    const char *actor = nullptr;
     const struct option_entry options[] = {
         {"reason", 'r', "TEXT", "shown by baton history", .text = &reason},
         ACTOR_OPTION(&actor),
@@ -470,7 +470,7 @@ int fleet_stop(int argc, char **argv)
         .options = options};
     if (request_open(&request, &usage, argc, argv) && ids_check(&request)) {
         json_t *body = actor_body(&request, actor, reason);
-        if (body != NULL) {
+        if (body != nullptr) {
             job_stop(&request, request.arguments.list[0], body);
         }
         json_decref(body);

@@ -54,7 +54,7 @@ static bool plan_check_same_day(const struct period *period, int64_t now_s, int6
     if (!datetime_names_day_of(period->until, now_s, period->from_s)) {
         return true;
     }
-    const char *end = strchr(period->from, ':') == NULL ? "--for 1d" : "--until 00:00";
+    const char *end = strchr(period->from, ':') == nullptr ? "--for 1d" : "--until 00:00";
     if (until_s <= period->from_s) {
         command_complain("--until: a pause must end after --from, but %.100s means 00:00 of that day; to pause for "
                          "that one day, use %s",
@@ -71,7 +71,7 @@ static bool plan_check_same_day(const struct period *period, int64_t now_s, int6
 static bool period_resolve_until(struct period *period, struct timespec now)
 {
     struct timespec start = now;
-    if (period->from != NULL) {
+    if (period->from != nullptr) {
         start = (struct timespec){.tv_sec = period->from_s};
     }
     int64_t until_s;
@@ -81,14 +81,14 @@ static bool period_resolve_until(struct period *period, struct timespec now)
     }
     period_warn_of_zone(period->until);
     period->ttl_ms = until_s > start.tv_sec ? (uint64_t)((until_s - start.tv_sec) * 1000 - start.tv_nsec / 1000000) : 0;
-    return period->from == NULL || plan_check_same_day(period, now.tv_sec, until_s);
+    return period->from == nullptr || plan_check_same_day(period, now.tv_sec, until_s);
 }
 
 /* If --for was given in days or weeks, adjusts `ttl_ms` so that the pause ends at the same local time of day as it
  * starts. This matters when daylight saving time begins or ends, because that day has 23 or 25 hours. */
 static void plan_keep_time_of_day(struct period *period, int64_t now_s)
 {
-    bool is_in_days = period->ttl_text != NULL && strpbrk(period->ttl_text, "hms") == NULL;
+    bool is_in_days = period->ttl_text != nullptr && strpbrk(period->ttl_text, "hms") == nullptr;
     int64_t end_s;
     if (is_in_days && datetime_parse_days_later(period->from, now_s, (int)(period->ttl_ms / DAY_MS), &end_s)) {
         period->ttl_ms = MIN((uint64_t)(end_s - period->from_s) * 1000, MAX_MS);
@@ -99,23 +99,23 @@ bool period_resolve(struct period *period, const char *command)
 {
     struct timespec now;
     (void)clock_gettime(CLOCK_REALTIME, &now);
-    if (period->from != NULL && (!plan_check_zone(period) || !period_resolve_start(period, now.tv_sec))) {
+    if (period->from != nullptr && (!plan_check_zone(period) || !period_resolve_start(period, now.tv_sec))) {
         return false;
     }
-    if (period->until != NULL && period->ttl_ms != OPTION_ABSENT) {
+    if (period->until != nullptr && period->ttl_ms != OPTION_ABSENT) {
         command_complain("give either --for or --until (see baton %s --help)", command);
         return false;
     }
-    if (period->until != NULL && !period_resolve_until(period, now)) {
+    if (period->until != nullptr && !period_resolve_until(period, now)) {
         return false;
     }
     if (period->ttl_ms == 0 || (period->ttl_ms != OPTION_ABSENT && period->ttl_ms > MAX_MS)) {
         command_complain("%s: %s %s must end %s, within %dd (see baton %s --help)",
-                         period->until != NULL ? "--until" : "--for", command[0] == 'a' ? "an" : "a", command,
-                         period->from != NULL ? "after --from" : "in the future", MAX_DAYS, command);
+                         period->until != nullptr ? "--until" : "--for", command[0] == 'a' ? "an" : "a", command,
+                         period->from != nullptr ? "after --from" : "in the future", MAX_DAYS, command);
         return false;
     }
-    if (period->from != NULL) {
+    if (period->from != nullptr) {
         plan_keep_time_of_day(period, now.tv_sec);
     }
     return true;

@@ -43,10 +43,10 @@ static void entry_print(const json_t *entry, const json_t *job, bool is_note, co
                                .cause = result_string(entry, "text"),
                                .output = ""};
     char cause[2048];
-    if (job != NULL && !output->is_terminal) {
+    if (job != nullptr && !output->is_terminal) {
         return;
     }
-    if (job != NULL) {
+    if (job != nullptr) {
         status_item_of_job(&item, output, job);
     } else if (strcmp(item.kind, "cluster") == 0 && strcmp(code, "restored") != 0 && strcmp(code, "unreachable") != 0) {
         (void)snprintf(cause, sizeof cause, "%s: %s", code, item.cause);
@@ -57,7 +57,7 @@ static void entry_print(const json_t *entry, const json_t *job, bool is_note, co
     status_item_set_commands(&item, output, entry, "next");
     const json_t *jobs = json_object_get(entry, "jobs");
     bool is_shared = result_has_string(entry, "kind", "job") && json_array_size(jobs) > 1;
-    item.affected = !is_note || is_shared ? jobs : NULL;
+    item.affected = !is_note || is_shared ? jobs : nullptr;
     item.is_quiet = is_note || field_flag(entry, "acknowledged");
     status_item_print(&item, output);
 }
@@ -98,7 +98,7 @@ static void note_add(struct problems *list, const json_t *entry)
     if (list->request->common.json) {
         spool_add_element(spool, entry);
     } else if (section_admits(list, SECTION_NOTES)) {
-        entry_print(entry, NULL, true, &spool->output);
+        entry_print(entry, nullptr, true, &spool->output);
     } else {
         list->sections[SECTION_NOTES].n_omitted++;
     }
@@ -110,7 +110,7 @@ static void job_add(struct problems *list, const json_t *job)
 {
     const struct output *output = &list->sections[SECTION_JOB_LINES].spool.output;
     list->n_jobs++;
-    list->n_acknowledged_jobs += json_object_get(job, "acknowledgement") != NULL;
+    list->n_acknowledged_jobs += json_object_get(job, "acknowledgement") != nullptr;
     if (!output->is_terminal && !list->request->common.json) {
         struct status_item item;
         status_item_of_job(&item, output, job);
@@ -124,7 +124,7 @@ static const json_t *entry_find_job(const json_t *entry, const json_t *jobs_by_i
     const json_t *job = json_object_get(jobs_by_id, result_string(entry, "name"));
     bool is_cause = result_has_string(entry, "kind", "job") &&
                     result_has_string(entry, "code", result_string(json_object_get(job, "cause"), "code"));
-    return is_cause ? job : NULL;
+    return is_cause ? job : nullptr;
 }
 
 static void keep_cluster_entries(json_t *kept, const json_t *entries)
@@ -157,7 +157,7 @@ void problems_add_page(struct problems *list, const json_t *page)
     json_decref(jobs_by_id);
     keep_cluster_entries(list->cluster_problems, problems);
     keep_cluster_entries(list->cluster_notes, notes);
-    if (list->first_page == NULL) {
+    if (list->first_page == nullptr) {
         list->first_page = json_pack("{s:O*}", "member_health", json_object_get(page, "member_health"));
     }
 }
@@ -203,7 +203,7 @@ void problems_add_nodes(struct problems *list, const json_t *cluster)
         status_entries_add_cluster(list->cluster_problems, "", "unreachable", "No node responded to the health check.");
     }
     for (size_t i = n_problems; i < json_array_size(list->cluster_problems); i++) {
-        problem_add(list, json_array_get(list->cluster_problems, i), NULL);
+        problem_add(list, json_array_get(list->cluster_problems, i), nullptr);
     }
     for (size_t i = n_notes; i < json_array_size(list->cluster_notes); i++) {
         note_add(list, json_array_get(list->cluster_notes, i));

@@ -26,7 +26,7 @@ static const struct show_field fields[] = {
     {"LAST RESULT", "result", SHOW_OUTCOME, false},
     {"LAST REBOOT", "last_reboot_at", SHOW_INSTANT, false},
     {"NOTE", "note", SHOW_TEXT, false},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 struct report {
@@ -48,7 +48,7 @@ struct report {
 static bool report_set_time(struct report *report, int64_t now_ms)
 {
     report->now_ms = now_ms;
-    if (report->rebooted_since != NULL &&
+    if (report->rebooted_since != nullptr &&
         !period_parse_since("--rebooted-since", report->rebooted_since, now_ms, &report->rebooted_since_ms)) {
         request_fail(&report->request, EXIT_USAGE);
     }
@@ -63,17 +63,17 @@ static bool report_selects(const struct report *report, const json_t *row)
         report->now_ms - success_ms < (int64_t)report->older_than_ms) {
         return false;
     }
-    return report->rebooted_since == NULL || (reboot_ms != 0 && reboot_ms >= report->rebooted_since_ms);
+    return report->rebooted_since == nullptr || (reboot_ms != 0 && reboot_ms >= report->rebooted_since_ms);
 }
 
 static void explain_empty_job(struct request *request, const char *id)
 {
     json_t *job = request_try(request, "GET", request_path(collection_jobs.item_path, id, ""));
-    if (rolling_is_job(job) && strchr(id, '@') != NULL) {
+    if (rolling_is_job(job) && strchr(id, '@') != nullptr) {
         command_complain("%s is one host of a job: name the job, or see baton history %s", id, id);
     } else if (rolling_is_job(job)) {
         command_complain("the job %s has no hosts: see baton status %s", id, id);
-    } else if (job != NULL) {
+    } else if (job != nullptr) {
         command_complain("%s is not a rolling job: see baton history %s", id, id);
     } else if (request->code == 0) {
         char names[SUGGESTION_BYTES];
@@ -103,10 +103,10 @@ static void report_read(struct report *report, const char *job)
     struct pages pages = {.request = &report->request,
                           .path = request_query(request_path("/report", "", ""), "schedule", job),
                           .key = "rows"};
-    if (report_begin(report, &pages) && job != NULL && pages_peek(&pages) == NULL) {
+    if (report_begin(report, &pages) && job != nullptr && pages_peek(&pages) == nullptr) {
         explain_empty_job(&report->request, job);
     }
-    for (json_t *row; (row = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+    for (json_t *row; (row = pages_peek(&pages)) != nullptr; pages_advance(&pages)) {
         report->n_read++;
         if (report_selects(report, row)) {
             report->n_selected++;
@@ -152,7 +152,7 @@ static void describe_result(const json_t *row, char *text, size_t size)
         (void)snprintf(text, size, "%s", result_has_string(result, "state", "missed") ? "window closed" : "");
     } else if (strcmp(reason, "skipped") != 0 && strcmp(reason, "exit_code") != 0) {
         (void)snprintf(text, size, "%s", reason);
-        for (char *at = text; (at = strchr(at, '_')) != NULL;) {
+        for (char *at = text; (at = strchr(at, '_')) != nullptr;) {
             *at = ' ';
         }
     }
@@ -164,7 +164,7 @@ static json_t *row_summary(const struct output *output, json_t *row)
         {"", "why", SHOW_TEXT, ""},          {"outlived its lock and took ", "took", SHOW_TEXT, ""},
         {"", "halts", SHOW_KEY, " the job"}, {"agent ", "agent", SHOW_TEXT, ""},
         {"", "drained", SHOW_KEY, ""},       {"", "paused", SHOW_KEY, ""},
-        {NULL, NULL, SHOW_TEXT, NULL}};
+        {nullptr, nullptr, SHOW_TEXT, nullptr}};
     char note[NOTE_BYTES];
     json_t *summary = json_copy(row);
     if (result_has_string(row, "agent", "up") || field_flag(row, "rebooting")) {
@@ -188,7 +188,7 @@ static const char *describe_empty(const struct report *report)
     if (report->n_read == 0) {
         return "no host has a rolling job; baton history --since 7d summarizes the other jobs";
     }
-    if (report->rebooted_since == NULL) {
+    if (report->rebooted_since == nullptr) {
         return "every host has succeeded in that time";
     }
     return report->older_than_ms == OPTION_ABSENT ? "no host has rebooted since then" : "no host matches both options";
@@ -200,7 +200,7 @@ static void report_show(struct report *report)
     struct list_layout layout = {.fields = fields, .summarize = row_summary};
     held_listing_open(&report->rows, request, &layout);
     if (request->arguments.count == 0) {
-        report_read(report, NULL);
+        report_read(report, nullptr);
     }
     for (int i = 0; i < request->arguments.count && request->code == 0; i++) {
         if (!name_is_schedule(request->arguments.list[i])) {

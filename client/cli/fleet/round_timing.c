@@ -21,13 +21,13 @@ static bool has_started(const struct round_turn *turn)
 
 static bool is_full(const struct round_slots *slots)
 {
-    return slots != NULL && slots->taken >= slots->count;
+    return slots != nullptr && slots->taken >= slots->count;
 }
 
 static void take_slot(struct round_timing *timing, const struct round_turn *turn)
 {
     timing->parallel.taken++;
-    if (turn->group != NULL) {
+    if (turn->group != nullptr) {
         turn->group->taken++;
     }
 }
@@ -36,7 +36,7 @@ static void count_started_turns(struct round_timing *timing, struct moment_state
 {
     timing->parallel.taken = 0;
     for (size_t i = 0; i < timing->n_turns; i++) {
-        if (timing->turns[i]->group != NULL) {
+        if (timing->turns[i]->group != nullptr) {
             timing->turns[i]->group->taken = 0;
         }
     }

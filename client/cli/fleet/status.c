@@ -42,7 +42,7 @@ static void hosts_read(struct overview *overview)
     struct pages pages;
     (void)collection_list(&pages, overview->request, &collection_hosts, "down,agent_down", overview->prefix);
     overview->drained_count = field_number(json_object_get(pages.page, "counts"), "drained");
-    for (json_t *host; (host = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+    for (json_t *host; (host = pages_peek(&pages)) != nullptr; pages_advance(&pages)) {
         if (field_flag(host, "drained") || field_flag(host, "idle") || result_string(host, "phase")[0] != 0) {
             continue;
         }
@@ -66,7 +66,7 @@ static void jobs_read(struct overview *overview)
             problems_add_page(&overview->list, pages.page);
             pages.at = json_array_size(json_object_get(pages.page, "jobs"));
         } while (!(overview->list.is_brief && overview->list.n_open_of_jobs >= PROBLEMS_SHOWN) &&
-                 pages_peek(&pages) != NULL);
+                 pages_peek(&pages) != nullptr);
     }
     pages_close(&pages);
 }
@@ -79,7 +79,7 @@ static bool overview_read(struct overview *overview)
         hosts_read(overview);
     }
     if (request->code == 0) {
-        overview->cluster = health_of_cluster(request, NULL);
+        overview->cluster = health_of_cluster(request, nullptr);
         problems_add_nodes(&overview->list, overview->cluster);
     }
     return request->code == 0;
@@ -109,13 +109,13 @@ static void summary_print(const struct overview *overview)
     static const char *const states[] = {"failing", "stuck", "no_host", "paused", "new", "ok"};
     char line[512] = "";
     FILE *file = fmemopen(line, sizeof line, "w");
-    if (file == NULL) {
+    if (file == nullptr) {
         abort();
     }
     long long jobs = problem_count(overview->counts) + other_count(overview->counts);
     (void)fprintf(file, "%lld job%s", jobs, jobs == 1 ? "" : "s");
     const char *separator = ": ";
-    for (size_t i = 0; i < sizeof states / sizeof states[0]; i++) {
+    for (size_t i = 0; i < _Countof(states); i++) {
         long long count = field_number(overview->counts, states[i]);
         if (count > 0) {
             (void)fprintf(file, "%s%lld %s", separator, count, states[i]);
@@ -156,19 +156,19 @@ static void note_add_planned_pause(const struct output *output, const json_t *jo
     size_t len = strlen(note);
     const struct part parts[] = {
         {len > 0 ? "; pause planned from " : "pause planned from ", "starts_at", SHOW_ZONED, ""},
-        {NULL, NULL, SHOW_TEXT, NULL}};
+        {nullptr, nullptr, SHOW_TEXT, nullptr}};
     phrase(output, parts, json_array_get(json_object_get(job, "planned_pauses"), 0), note + len, size - len);
 }
 
 static void other_add(struct table *table, const struct output *output, json_t *job, const struct show_field *fields)
 {
     static const struct part holder[] = {
-        {"running on ", "holder", SHOW_TEXT, ""}, {"", "phase", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
-    static const struct part unreported[] = {{"", "unreported", SHOW_UNREPORTED, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+        {"running on ", "holder", SHOW_TEXT, ""}, {"", "phase", SHOW_TEXT, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
+    static const struct part unreported[] = {{"", "unreported", SHOW_UNREPORTED, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
     static const struct part freeze[] = {{"", "reason", SHOW_REMARK, ""},
                                          {"by ", "actor", SHOW_TEXT, ""},
                                          {"until ", "expires_at", SHOW_ZONED, ""},
-                                         {NULL, NULL, SHOW_TEXT, NULL}};
+                                         {nullptr, nullptr, SHOW_TEXT, nullptr}};
     /* On a terminal, some jobs get a paragraph instead of a table row. A job that no host can start gets one because it
      * is about to fail. So does a rolling job that a failed or down host has halted, unless it is paused. A job that
      * waits to reboot gets one because the reason doesn't fit into a cell. The paragraphs appear above the table, which
@@ -202,7 +202,7 @@ static void others_print(const struct overview *overview)
         {"STATE", "state", SHOW_TEXT, false},
         {"NEXT FIRING", "next_at", SHOW_INSTANT, false},
         {"NOTE", "note", SHOW_TEXT, false},
-        {NULL, NULL, SHOW_TEXT, false},
+        {nullptr, nullptr, SHOW_TEXT, false},
     };
     static const char *const states[] = {"paused", "new,ok"};
     const struct output *output = &overview->request->output;
@@ -213,7 +213,7 @@ static void others_print(const struct overview *overview)
         struct pages pages;
         (void)collection_list(&pages, overview->request, &collection_jobs, states[i], overview->prefix);
         json_t *job;
-        for (size_t seen = 0; (shown < most || seen < SEARCHED) && (job = pages_peek(&pages)) != NULL; seen++) {
+        for (size_t seen = 0; (shown < most || seen < SEARCHED) && (job = pages_peek(&pages)) != nullptr; seen++) {
             if (shown < most || ((cannot_start(job) || waits_to_reboot(job)) && shown - most < SHOWN)) {
                 other_add(table, output, job, fields);
                 shown++;
@@ -234,7 +234,7 @@ static void document_print(const struct overview *overview)
 {
     const struct output *output = &overview->request->output;
     struct pages jobs;
-    if (collection_list(&jobs, overview->request, &collection_jobs, NULL, overview->prefix)) {
+    if (collection_list(&jobs, overview->request, &collection_jobs, nullptr, overview->prefix)) {
         (void)fputc('{', output->file);
         output_json_member(output, "now", json_object_get(jobs.page, "now"));
         output_json_member(output, "restored", json_boolean(overview->is_restored));
@@ -244,7 +244,7 @@ static void document_print(const struct overview *overview)
         spool_print_array(&overview->hosts, "hosts_down", output);
         (void)fputc(',', output->file);
         output_json_member(output, "cluster", overview->cluster);
-        output_json_member(output, "next", NULL);
+        output_json_member(output, "next", nullptr);
         pages_print_json(&jobs, "");
         (void)fputs(overview->request->code == 0 ? "}\n" : "", output->file);
     }
@@ -279,8 +279,8 @@ int fleet_status(int argc, char **argv)
     struct overview overview = {.request = &request};
     const struct option_entry options[] = {
         {"prefix", 0, "PREFIX", "only the jobs that begin with PREFIX, and their hosts", .text = &overview.prefix},
-        {"all", 'a', NULL, "do not stop after 50 jobs", .flag = &overview.shows_all},
-        {"strict", 0, NULL, "also exit with 1 if there is a note", .flag = &overview.is_strict},
+        {"all", 'a', nullptr, "do not stop after 50 jobs", .flag = &overview.shows_all},
+        {"strict", 0, nullptr, "also exit with 1 if there is a note", .flag = &overview.is_strict},
         {0},
     };
     const struct usage usage = {
@@ -298,7 +298,7 @@ int fleet_status(int argc, char **argv)
         .options = options};
     if (request_open(&request, &usage, argc, argv) && request.arguments.count > 0) {
         fleet_job_show(&request, overview.is_strict);
-    } else if (request.client != NULL && request.code == 0) {
+    } else if (request.client != nullptr && request.code == 0) {
         overview_show(&overview);
     }
     return request_close(&request);

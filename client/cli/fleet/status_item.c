@@ -52,7 +52,7 @@ bool status_item_warn_of_pause(const struct output *output, const json_t *job, c
 {
     static const struct part parts[] = {{"paused by ", "actor", SHOW_TEXT, ""},
                                         {"until ", "expires_at", SHOW_ZONED, ""},
-                                        {NULL, NULL, SHOW_TEXT, NULL}};
+                                        {nullptr, nullptr, SHOW_TEXT, nullptr}};
     const json_t *freeze = json_object_get(job, "freeze");
     struct status_item item = {0};
     char text[1024];
@@ -90,7 +90,7 @@ const char *status_item_describe_wait(const char *reason, const char *message)
     if (strcmp(reason, "frozen") == 0 && message[0] != 0) {
         reason = "dependency";
     }
-    for (size_t i = 0; i < sizeof phrases / sizeof phrases[0]; i++) {
+    for (size_t i = 0; i < _Countof(phrases); i++) {
         if (strcmp(reason, phrases[i][0]) == 0) {
             return phrases[i][1];
         }
@@ -121,7 +121,7 @@ static void hosts_describe(struct status_item *item, const json_t *job)
     for (size_t i = 0, len = 0; count > 1 && i < count && len < sizeof item->hosts; i++) {
         const char *host = json_string_value(json_array_get(hosts, i));
         len += (size_t)snprintf(item->hosts + len, sizeof item->hosts - len, "%s%s%s",
-                                i == 0 ? "Failed for the same reason on " : ", ", host != NULL ? host : "",
+                                i == 0 ? "Failed for the same reason on " : ", ", host != nullptr ? host : "",
                                 i + 1 == count ? "." : "");
     }
 }
@@ -136,7 +136,7 @@ void status_item_set_commands(struct status_item *item, const struct output *out
     for (size_t i = 0; i < json_array_size(commands); i++) {
         const char *command = json_string_value(json_array_get(commands, i));
         const char *separator = i > 0 ? " && " : "";
-        if (command == NULL || length + strlen(separator) + strlen(command) >= sizeof item->command) {
+        if (command == nullptr || length + strlen(separator) + strlen(command) >= sizeof item->command) {
             break; /* never print a truncated command, which would do something else */
         }
         length += (size_t)snprintf(item->command + length, sizeof item->command - length, "%s%s", separator, command);
@@ -161,10 +161,10 @@ void status_item_of_job(struct status_item *item, const struct output *output, c
     static const struct part ack[] = {{"Acknowledged by ", "actor", SHOW_TEXT, ""},
                                       {"until ", "expires_at", SHOW_INSTANT, ""},
                                       {"reason: ", "reason", SHOW_TEXT, ""},
-                                      {NULL, NULL, SHOW_TEXT, NULL}};
+                                      {nullptr, nullptr, SHOW_TEXT, nullptr}};
     phrase(output, ack, json_object_get(job, "acknowledgement"), item->ack, sizeof item->ack);
     const char *round = result_string(json_object_get(job, "round"), "text");
-    if (strstr(item->cause, round) == NULL) {
+    if (strstr(item->cause, round) == nullptr) {
         (void)snprintf(item->round, sizeof item->round, "Round: %s", round);
     } else if (show_lacks_result(job) && item->cause[0] == 0) {
         item->cause = SHOW_UNREPORTED_TEXT;
@@ -175,7 +175,7 @@ void status_item_of_job(struct status_item *item, const struct output *output, c
     item->output = result_string(problem, "message");
     if (result_has_string(problem, "state", "failed") && result_string(problem, "holder")[0] != 0 &&
         !status_message_has_output(result_string(problem, "reason"), item->output)) {
-        status_locate_output(result_string(problem, "holder"), field_flag(job, "agentless") ? NULL : item->name,
+        status_locate_output(result_string(problem, "holder"), field_flag(job, "agentless") ? nullptr : item->name,
                              item->hint, sizeof item->hint);
     }
 }
@@ -199,9 +199,9 @@ static void output_print(const struct status_item *item, const struct output *ou
     char *text = strdup(item->output);
     size_t count = 0;
     const char *lines[OUTPUT_LINES];
-    char *rest = NULL;
-    for (char *line = text != NULL ? strtok_r(text, "\n", &rest) : NULL; line != NULL;
-         line = strtok_r(NULL, "\n", &rest)) {
+    char *rest = nullptr;
+    for (char *line = text != nullptr ? strtok_r(text, "\n", &rest) : nullptr; line != nullptr;
+         line = strtok_r(nullptr, "\n", &rest)) {
         lines[count++ % OUTPUT_LINES] = line;
     }
     size_t first = count > OUTPUT_LINES ? count - OUTPUT_LINES : 0;
@@ -227,9 +227,9 @@ static void row_print(const struct status_item *item, const struct output *outpu
                    item->round[0] != 0 && item->source[0] != 0 ? "." : "", item->source[0] != 0 ? " " : "",
                    item->source);
     const char *const cells[] = {item->kind, item->name, item->state, item->since, cause, text, item->command};
-    static const struct table_column columns[sizeof cells / sizeof cells[0]];
-    struct table *table = table_open(output, columns, sizeof cells / sizeof cells[0]);
-    for (size_t i = 0; i < sizeof cells / sizeof cells[0]; i++) {
+    static const struct table_column columns[_Countof(cells)];
+    struct table *table = table_open(output, columns, _Countof(cells));
+    for (size_t i = 0; i < _Countof(cells); i++) {
         table_cell(table, TABLE_PLAIN, cells[i]);
     }
     table_close(table);
@@ -244,7 +244,7 @@ static void affected_print(const struct status_item *item, const struct output *
     for (size_t i = first; i < count && i < first + AFFECTED_SHOWN; i++) {
         const char *id = json_string_value(json_array_get(item->affected, i));
         len += (size_t)snprintf(text + len, sizeof text - len, "%s%.*s", i == first ? "Affects " : ", ", BATON_NAME_MAX,
-                                id != NULL ? id : "");
+                                id != nullptr ? id : "");
     }
     if (count > first + AFFECTED_SHOWN) {
         (void)snprintf(text + len, sizeof text - len, " and %zu more", count - first - AFFECTED_SHOWN);

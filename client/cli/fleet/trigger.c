@@ -90,7 +90,7 @@ static void start_advise(const struct request *request, const json_t *job, const
     static const char lead[] = "no agent has this job, so the trigger starts nothing by itself";
     bool is_rolling = rolling_is_job(job);
     const char *where = is_rolling ? "on each host that should run it" : "on one host";
-    bool is_rerun = trigger->firing != NULL;
+    bool is_rerun = trigger->firing != nullptr;
     const char *when = "now";
     if (has_obstacle) {
         when = "when it no longer waits,";
@@ -122,11 +122,11 @@ static bool obstacles_warn(const struct request *request, const json_t *job, con
     }
     json_decref(overview);
     const json_t *halt = json_object_get(job, "halt");
-    const char *host = strchr(id, '@') != NULL ? strchr(id, '@') + 1 : NULL;
+    const char *host = strchr(id, '@') != nullptr ? strchr(id, '@') + 1 : nullptr;
     bool is_retry = field_flag(job, "host_failed"); /* a retry waits neither for the halt nor for parents */
     /* A halt never blocks the host that has caused it, even in another job of the group. */
     bool passes_halt = trigger->is_for_remaining
-                           ? result_has_string(halt, "job", id) && json_object_get(halt, "agent") == NULL
+                           ? result_has_string(halt, "job", id) && json_object_get(halt, "agent") == nullptr
                            : is_retry || result_has_string(halt, "host", host);
     if (!passes_halt) {
         waits |= status_item_warn_of_halt(job, lead);
@@ -144,7 +144,7 @@ static bool obstacles_warn(const struct request *request, const json_t *job, con
     }
     /* A job with `after` waits for other jobs, its parents. For a rerun, their past firings count and not their present
      * state, so there is no warning about them. */
-    if (trigger->firing != NULL) {
+    if (trigger->firing != nullptr) {
         rerun_warn(job, id);
     } else if (!is_retry) {
         waits |= parents_warn(request, job);
@@ -196,7 +196,7 @@ static void none_remaining_report(struct request *request, const struct trigger 
         trigger_follow(request, opened, job);
         json_decref(opened);
     } else {
-        request_print(request, json_pack("{s:n, s:i}", "occurrence", "hosts", 0), NULL);
+        request_print(request, json_pack("{s:n, s:i}", "occurrence", "hosts", 0), nullptr);
     }
     json_decref(job);
 }
@@ -204,7 +204,7 @@ static void none_remaining_report(struct request *request, const struct trigger 
 static json_t *trigger_send(struct request *request, const struct trigger *trigger, struct baton_call *call)
 {
     struct baton_result result;
-    json_t *response = NULL;
+    json_t *response = nullptr;
     (void)baton_call(request->client, call, &response, &result);
     if (strcmp(result.code, "none_remaining") == 0) {
         none_remaining_report(request, trigger);
@@ -212,7 +212,7 @@ static json_t *trigger_send(struct request *request, const struct trigger *trigg
         return response;
     }
     json_decref(response);
-    return NULL;
+    return nullptr;
 }
 
 /* Sends the trigger, and returns the firing that it opened, or that makes it needless. Returns NULL after reporting why
@@ -223,10 +223,10 @@ static json_t *firing_open(struct request *request, const struct trigger *trigge
     if (!random_key(key)) {
         command_complain(RANDOM_KEY_FAILED);
         request_fail(request, EXIT_UNAVAILABLE);
-        return NULL;
+        return nullptr;
     }
     json_t *body = actor_body(request, trigger->actor, trigger->reason);
-    if (body != NULL && trigger->firing != NULL) {
+    if (body != nullptr && trigger->firing != nullptr) {
         (void)json_object_set_new(body, "rerun_of", trigger_find_original(request, trigger->firing));
     }
     if (trigger->is_forced) {
@@ -241,7 +241,7 @@ static json_t *firing_open(struct request *request, const struct trigger *trigge
     request->names_job = true;
     char *path = request_path("/schedules/", request->arguments.list[0], "/trigger");
     struct baton_call call = {.method = "POST", .path = path, .body = body, .idempotency_key = key, .may_repeat = true};
-    json_t *opened = request->code == 0 ? trigger_send(request, trigger, &call) : NULL;
+    json_t *opened = request->code == 0 ? trigger_send(request, trigger, &call) : nullptr;
     free(path);
     json_decref(body);
     return opened;
@@ -252,14 +252,14 @@ static void trigger_run(struct request *request, const struct trigger *trigger)
     static const struct show_field fields[] = {
         {"occurrence", "occurrence", SHOW_TEXT, false}, {"planned", "planned_at", SHOW_INSTANT, false},
         {"state", "state", SHOW_OUTCOME, false},        {"rerun of", "rerun_of", SHOW_INSTANT, false},
-        {"hosts", "hosts", SHOW_NUMBER, false},         {NULL, NULL, SHOW_TEXT, false},
+        {"hosts", "hosts", SHOW_NUMBER, false},         {nullptr, nullptr, SHOW_TEXT, false},
     };
     json_t *opened = firing_open(request, trigger);
-    if (opened == NULL) {
+    if (opened == nullptr) {
         return;
     }
     const char *cover = result_nonempty(result_string(opened, "not_needed"));
-    if (cover != NULL) {
+    if (cover != nullptr) {
         command_complain("nothing was triggered, because %s %s %s", result_string(opened, "occurrence"),
                          strcmp(cover, "succeeded") == 0 ? "has already" : "is already", cover);
     }
@@ -271,8 +271,8 @@ static void trigger_run(struct request *request, const struct trigger *trigger)
         (void)output_flush(&request->output);
     }
     json_t *job = lookup_peek_job(request, request->arguments.list[0]);
-    bool is_waiting = cover == NULL || strcmp(cover, "waiting") == 0;
-    bool has_obstacle = is_waiting && job != NULL && obstacles_warn(request, job, trigger);
+    bool is_waiting = cover == nullptr || strcmp(cover, "waiting") == 0;
+    bool has_obstacle = is_waiting && job != nullptr && obstacles_warn(request, job, trigger);
     if (is_waiting && field_flag(job, "agentless")) {
         start_advise(request, job, opened, trigger, has_obstacle);
     }
@@ -288,19 +288,19 @@ int fleet_trigger(int argc, char **argv)
     struct request request;
     struct trigger trigger = {.seen = OPTION_ABSENT};
     const struct option_entry options[] = {
-        {"wait", 'w', NULL, "follow the run, print its error, and exit with the job's exit code",
+        {"wait", 'w', nullptr, "follow the run, print its error, and exit with the job's exit code",
          .flag = &trigger.waits},
         {"firing", 0, "INSTANT",
          "rerun this past firing: its planned time, its START in baton history,\na name such as trigger-7, or a day "
          "with one firing, such as tuesday,\n"
          "yesterday or 2027-01-05",
          .text = &trigger.firing},
-        {"remaining", 0, NULL, "run only the hosts that have not succeeded in the newest round",
+        {"remaining", 0, nullptr, "run only the hosts that have not succeeded in the newest round",
          .flag = &trigger.is_for_remaining},
         {"seen", 0, "N",
          "do nothing if the job is running, or has succeeded or been triggered since\nbaton status printed this number",
          .number = &trigger.seen},
-        {"force", 0, NULL, "run although the job is paused; halts, drains and slots still apply",
+        {"force", 0, nullptr, "run although the job is paused; halts, drains and slots still apply",
          .flag = &trigger.is_forced},
         {"reason", 'r', "TEXT", "reason to record", .text = &trigger.reason},
         ACTOR_OPTION(&trigger.actor),
@@ -324,7 +324,7 @@ int fleet_trigger(int argc, char **argv)
     if (!request_open(&request, &usage, argc, argv)) {
         return request_close(&request);
     }
-    if (trigger.is_for_remaining && trigger.firing != NULL) {
+    if (trigger.is_for_remaining && trigger.firing != nullptr) {
         command_complain("--remaining continues the newest round, so it cannot be combined with --firing");
         request_fail(&request, EXIT_USAGE);
     } else {

@@ -76,7 +76,7 @@ static json_t *triggered_find(struct request *request, const char *name, const j
     }
     command_complain("--firing: %s has no record of %.100s: see baton firings %s", id, name, id);
     request_fail(request, EXIT_USAGE);
-    return NULL;
+    return nullptr;
 }
 
 static void nearest_report(struct request *request, const char *text, const struct timetable *timetable,
@@ -88,7 +88,7 @@ static void nearest_report(struct request *request, const char *text, const stru
     if (timetable_previous(timetable, span.last_s, &at_s)) {
         datetime_format_local(at_s, names[n++], sizeof names[0]);
     }
-    if (count == 0 && timetable_next(timetable, span.last_s, &at_s) && at_s <= time(NULL)) {
+    if (count == 0 && timetable_next(timetable, span.last_s, &at_s) && at_s <= time(nullptr)) {
         datetime_format_local(at_s, names[n++], sizeof names[0]);
     }
     const char *id = request->arguments.list[0];
@@ -104,7 +104,7 @@ static json_t *original_find(struct request *request, const char *text, struct d
     if (firing_name_is_trigger(text)) {
         return triggered_find(request, text, firings);
     }
-    int64_t now_s = time(NULL);
+    int64_t now_s = time(nullptr);
     struct zone_cache zones = {0};
     struct timetable timetable;
     char why[512];
@@ -132,7 +132,7 @@ static json_t *original_find(struct request *request, const char *text, struct d
         nearest_report(request, text, &timetable, span, count);
     }
     zone_cache_close(&zones);
-    return is_found ? field_instant_new(at_s) : NULL;
+    return is_found ? field_instant_new(at_s) : nullptr;
 }
 
 json_t *trigger_find_original(struct request *request, const char *text)
@@ -140,13 +140,13 @@ json_t *trigger_find_original(struct request *request, const char *text)
     struct datetime_span span;
     if (!firing_name_parse(text, &span)) {
         request_fail(request, EXIT_USAGE);
-        return NULL;
+        return nullptr;
     }
     period_warn_of_zone(text);
-    json_t *job = lookup_call(request, &collection_jobs, "GET", "", NULL);
-    json_t *ledger = job != NULL ? rolling_firings(request, request->arguments.list[0], OPTION_ABSENT, false) : NULL;
+    json_t *job = lookup_call(request, &collection_jobs, "GET", "", nullptr);
+    json_t *ledger = job != nullptr ? rolling_firings(request, request->arguments.list[0], OPTION_ABSENT, false) : nullptr;
     json_t *instant =
-        ledger != NULL ? original_find(request, text, span, job, json_object_get(ledger, "firings")) : NULL;
+        ledger != nullptr ? original_find(request, text, span, job, json_object_get(ledger, "firings")) : nullptr;
     json_decref(ledger);
     json_decref(job);
     return instant;

@@ -31,7 +31,7 @@ static json_t *firings_find(const json_t *firings, const char *occurrence)
             return json_array_get(firings, i);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Sleeps for `delay_ms`, and then reads the present state of the firing or round `opened`. Returns a new reference, or
@@ -44,10 +44,10 @@ static json_t *firing_read(struct request *request, const json_t *opened, bool i
     json_t *response = lookup_poll(request, path, delay_ms);
     json_t *found = json_incref(firings_find(json_object_get(response, is_round ? "rounds" : "firings"), occurrence));
     json_decref(response);
-    if (found == NULL && request->code == 0) {
+    if (found == nullptr && request->code == 0) {
         command_complain("%s is no longer recorded, so its result is unknown", occurrence);
         request_fail(request, EXIT_UNAVAILABLE);
-    } else if (found != NULL && is_round) {
+    } else if (found != nullptr && is_round) {
         rolling_explain_round(found);
     }
     return found;
@@ -74,7 +74,7 @@ static const json_t *host_waiting_for(const json_t *round, const char *reason)
             return json_array_get(hosts, i);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Returns a host of `round` that waits for one of the obstacles in `reasons`, rather than just for its turn, or NULL. A
@@ -83,11 +83,11 @@ static const json_t *host_blocked(const json_t *round)
 {
     static const char *const reasons[] = {"frozen",     "halted",    "dependency",     "declined",
                                           "hosts_busy", "rebooting", "could_not_start"};
-    const json_t *host = NULL;
-    for (size_t i = 0; i < sizeof reasons / sizeof reasons[0] && host == NULL; i++) {
+    const json_t *host = nullptr;
+    for (size_t i = 0; i < _Countof(reasons) && host == nullptr; i++) {
         host = host_waiting_for(round, reasons[i]);
     }
-    return host == NULL && field_number(round, "skipped") == field_number(round, "total")
+    return host == nullptr && field_number(round, "skipped") == field_number(round, "total")
                ? host_waiting_for(round, "drained")
                : host;
 }
@@ -98,16 +98,16 @@ static bool is_under_way(const json_t *firing, bool is_round)
     if (!is_round) {
         return result_has_string(firing, "state", "running");
     }
-    return field_number(firing, "running") > 0 || host_waiting_for(firing, "group_full") != NULL ||
-           host_waiting_for(firing, "stage") != NULL;
+    return field_number(firing, "running") > 0 || host_waiting_for(firing, "group_full") != nullptr ||
+           host_waiting_for(firing, "stage") != nullptr;
 }
 
 /* If the trigger, or a host's turn in it, was missed while it shared a run, returns the other firing's name. */
 static json_t *find_missed_share(const json_t *trigger)
 {
     const json_t *hosts = json_object_get(trigger, "hosts");
-    json_t *name = result_has_string(trigger, "state", "missed") ? json_object_get(trigger, "shares_run_with") : NULL;
-    for (size_t i = 0; i < json_array_size(hosts) && name == NULL; i++) {
+    json_t *name = result_has_string(trigger, "state", "missed") ? json_object_get(trigger, "shares_run_with") : nullptr;
+    for (size_t i = 0; i < json_array_size(hosts) && name == nullptr; i++) {
         name = find_missed_share(json_array_get(hosts, i));
     }
     return name;
@@ -119,14 +119,14 @@ static json_t *firing_poll(struct request *request, const json_t *opened, bool i
 {
     json_t *trigger = firing_read(request, opened, is_round, delay_ms);
     json_t *name = find_missed_share(trigger);
-    if (name == NULL) {
+    if (name == nullptr) {
         return trigger;
     }
     json_t *wanted = json_pack("{s:O}", "occurrence", name);
     json_t *shared = firing_read(request, wanted, is_round, 0);
     json_decref(wanted);
     json_decref(trigger);
-    if (shared == NULL || is_under_way(shared, is_round)) {
+    if (shared == nullptr || is_under_way(shared, is_round)) {
         return shared;
     }
     json_decref(shared);
@@ -141,9 +141,9 @@ static bool round_is_decided(const struct request *request, const json_t *round)
     if (field_number(round, "running") > 0) {
         return false;
     }
-    bool is_waiting = field_number(round, "waiting") > 0 || host_blocked(round) != NULL;
+    bool is_waiting = field_number(round, "waiting") > 0 || host_blocked(round) != nullptr;
     json_t *job =
-        is_waiting && field_number(round, "failed") > 0 ? lookup_peek_job(request, request->arguments.list[0]) : NULL;
+        is_waiting && field_number(round, "failed") > 0 ? lookup_peek_job(request, request->arguments.list[0]) : nullptr;
     bool is_halted = status_item_warn_of_halt(job, "the round is");
     json_decref(job);
     return !is_waiting || is_halted;
@@ -152,7 +152,7 @@ static bool round_is_decided(const struct request *request, const json_t *round)
 static const char *obstacle_text(const json_t *host)
 {
     const char *message = result_nonempty(result_string(host, "message"));
-    if (message != NULL) {
+    if (message != nullptr) {
         return message;
     }
     return result_has_string(host, "pending_reason", "frozen") ? "the job is paused"
@@ -165,13 +165,13 @@ static void progress_report(const struct output *output, const json_t *firing, c
 {
     static const struct part running[] = {{"running on ", "holder", SHOW_TEXT, ""},
                                           {"attempt ", "attempts", SHOW_PLURAL, ""},
-                                          {NULL, NULL, SHOW_TEXT, NULL}};
+                                          {nullptr, nullptr, SHOW_TEXT, nullptr}};
     const json_t *blocked = host_blocked(firing);
     char text[PROGRESS_BYTES] = "";
-    if (blocked != NULL) {
+    if (blocked != nullptr) {
         (void)snprintf(text, sizeof text, "the trigger waits on %s: %s", result_string(blocked, "host"),
                        obstacle_text(blocked));
-    } else if (json_object_get(firing, "text") != NULL) {
+    } else if (json_object_get(firing, "text") != nullptr) {
         (void)snprintf(text, sizeof text, "%s", output->is_terminal ? result_string(firing, "text") : "");
     } else if (result_has_string(firing, "pending_reason", "nobody_asked")) {
         (void)snprintf(text, sizeof text, "%s", output->is_terminal ? "waiting for an agent" : "");
@@ -202,14 +202,14 @@ static bool decline_explain(const struct request *request, const json_t *firing,
 {
     static const struct show_field end_field = {"", "ends_at", SHOW_INSTANT, false};
     const json_t *host = host_waiting_for(firing, "declined");
-    if (host == NULL && !result_has_string(firing, "pending_reason", "declined")) {
+    if (host == nullptr && !result_has_string(firing, "pending_reason", "declined")) {
         return false;
     }
     char id[1024];
-    (void)snprintf(id, sizeof id, "%s%s%s", request->arguments.list[0], host != NULL ? "@" : "",
+    (void)snprintf(id, sizeof id, "%s%s%s", request->arguments.list[0], host != nullptr ? "@" : "",
                    result_string(host, "host"));
     json_t *timetable = request_peek(request->client, request_path("/schedules/", id, "/timetable"));
-    if (timetable == NULL) {
+    if (timetable == nullptr) {
         return false;
     }
     int64_t window_ms = field_number(timetable, "window_ms");
@@ -244,7 +244,7 @@ static void error_report(struct request *request, const json_t *firing, const js
                result_string(firing, "holder")[0] != 0) {
         char hint[PROGRESS_BYTES];
         status_locate_output(result_string(firing, "holder"),
-                             field_flag(job, "agentless") ? NULL : result_string(job, "id"), hint, sizeof hint);
+                             field_flag(job, "agentless") ? nullptr : result_string(job, "id"), hint, sizeof hint);
         command_complain("%s", hint);
     }
     while (*message != 0) {
@@ -265,15 +265,15 @@ static void result_report(struct request *request, json_t *firing, const json_t 
                                         {"", "unreported", SHOW_UNREPORTED, ""},
                                         {"on ", "holder", SHOW_TEXT, ""},
                                         {"exit code ", "exit_code", SHOW_NUMBER, ""},
-                                        {NULL, NULL, SHOW_TEXT, NULL}};
+                                        {nullptr, nullptr, SHOW_TEXT, nullptr}};
     static const struct show_field fields[] = {{"state", "state", SHOW_OUTCOME, false},
                                                {"result", "result", SHOW_TEXT, false},
-                                               {NULL, NULL, SHOW_TEXT, false}};
+                                               {nullptr, nullptr, SHOW_TEXT, false}};
     if (!request->common.json) {
         char text[PROGRESS_BYTES];
         phrase(&request->output, parts, firing, text, sizeof text);
         const char *round = result_nonempty(result_string(firing, "text"));
-        json_object_set_new(firing, "result", json_string_nocheck(round != NULL ? round : text));
+        json_object_set_new(firing, "result", json_string_nocheck(round != nullptr ? round : text));
     }
     request_print(request, json_incref(firing), fields);
     (void)output_flush(&request->output);
@@ -295,7 +295,7 @@ void trigger_follow(struct request *request, const json_t *opened, const json_t 
     bool is_explained = false;
     for (long delay_ms = POLL_STEP_MS; !is_over; delay_ms = MIN(delay_ms + POLL_STEP_MS, POLL_MAX_MS)) {
         json_t *firing = firing_poll(request, opened, is_round, delay_ms);
-        if (firing == NULL) {
+        if (firing == nullptr) {
             return;
         }
         given_up_ms = is_given_up(firing) ? given_up_ms + delay_ms : 0;

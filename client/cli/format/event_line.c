@@ -21,7 +21,7 @@ static const struct part grant[] = {{"", "holder", SHOW_TEXT, ""},
                                     {"for ", "ttl_ms", SHOW_DURATION, ""},
                                     {"occurrence ", "occurrence", SHOW_TEXT, ""},
                                     {"attempt ", "attempt", SHOW_NUMBER, ""},
-                                    {NULL, NULL, SHOW_TEXT, NULL}};
+                                    {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part run[] = {{"", "holder", SHOW_TEXT, ""},
                                   {"token ", "token", SHOW_NUMBER, ""},
                                   {"", "outcome", SHOW_TEXT, ""},
@@ -33,7 +33,7 @@ static const struct part run[] = {{"", "holder", SHOW_TEXT, ""},
                                   {"because: ", "reason", SHOW_TEXT, ""},
                                   {"exit code ", "exit_code", SHOW_NUMBER, ""},
                                   {"message: ", "message", SHOW_TEXT, ""},
-                                  {NULL, NULL, SHOW_TEXT, NULL}};
+                                  {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part firing[] = {{"", "reason", SHOW_CAUSE, ""},
                                      {"occurrence ", "occurrence", SHOW_TEXT, ""},
                                      {"rerun of ", "rerun_of", SHOW_INSTANT, ""},
@@ -44,7 +44,7 @@ static const struct part firing[] = {{"", "reason", SHOW_CAUSE, ""},
                                      {"", "attempts", SHOW_PLURAL, " attempts"},
                                      {"exit code ", "exit_code", SHOW_NUMBER, ""},
                                      {"message: ", "message", SHOW_TEXT, ""},
-                                     {NULL, NULL, SHOW_TEXT, NULL}};
+                                     {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part timetable[] = {{"removed: ", "deleted", SHOW_FLAG, ""},
                                         {"", "cron", SHOW_TEXT, ""},
                                         {"@every ", "every_ms", SHOW_DURATION, ""},
@@ -53,51 +53,51 @@ static const struct part timetable[] = {{"removed: ", "deleted", SHOW_FLAG, ""},
                                         {"", "max_attempts", SHOW_PLURAL, " attempts"},
                                         {"enforced: ", "enforced", SHOW_FLAG, ""},
                                         {"unused: ", "unused", SHOW_FLAG, ""},
-                                        {NULL, NULL, SHOW_TEXT, NULL}};
+                                        {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part mismatch[] = {{"", "kind", SHOW_TEXT, ""},
                                        {"by ", "holder", SHOW_TEXT, ""},
                                        {"occurrence ", "occurrence", SHOW_TEXT, ""},
-                                       {NULL, NULL, SHOW_TEXT, NULL}};
+                                       {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part policy[] = {{"removed: ", "deleted", SHOW_FLAG, ""},
                                      {"estimate ", "estimated_duration_ms", SHOW_DURATION, ""},
                                      {"margin ", "safety_margin_ms", SHOW_DURATION, ""},
                                      {"slots ", "slots", SHOW_NUMBER, ""},
                                      {"group ", "group", SHOW_TEXT, ""},
                                      {"attempts ", "max_attempts", SHOW_NUMBER, ""},
-                                     {NULL, NULL, SHOW_TEXT, NULL}};
+                                     {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part group[] = {{"removed: ", "deleted", SHOW_FLAG, ""},
                                     {"slots ", "slots", SHOW_NUMBER, ""},
                                     {"held ", "held", SHOW_NUMBER, ""},
-                                    {NULL, NULL, SHOW_TEXT, NULL}};
+                                    {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part freeze[] = {{"over: ", "ended", SHOW_FLAG, ""},
                                      {"by ", "actor", SHOW_TEXT, ""},
                                      {"for ", "ttl_ms", SHOW_DURATION, ""},
                                      {"because: ", "reason", SHOW_REMARK, ""},
-                                     {NULL, NULL, SHOW_TEXT, NULL}};
+                                     {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part host[] = {
-    {"", "state", SHOW_TEXT, ""}, {"agent ", "agent", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+    {"", "state", SHOW_TEXT, ""}, {"agent ", "agent", SHOW_TEXT, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part drain[] = {{"drained: ", "drained", SHOW_YES, ""},
                                     {"by ", "actor", SHOW_TEXT, ""},
                                     {"until ", "expires_at", SHOW_INSTANT, ""},
                                     {"because: ", "reason", SHOW_TEXT, ""},
-                                    {NULL, NULL, SHOW_TEXT, NULL}};
+                                    {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part halt[] = {{"over: ", "ended", SHOW_FLAG, ""},
                                    {"by ", "holder", SHOW_TEXT, ""},
                                    {"", "reason", SHOW_TEXT, ""},
                                    {"group ", "group", SHOW_TEXT, ""},
-                                   {NULL, NULL, SHOW_TEXT, NULL}};
-static const struct part refused[] = {{"", "detail", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
-static const struct part leader[] = {{"term ", "term", SHOW_NUMBER, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+                                   {nullptr, nullptr, SHOW_TEXT, nullptr}};
+static const struct part refused[] = {{"", "detail", SHOW_TEXT, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
+static const struct part leader[] = {{"term ", "term", SHOW_NUMBER, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
 
-static const struct part member[] = {{"", "state", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part member[] = {{"", "state", SHOW_TEXT, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part admin[] = {{"", "method", SHOW_TEXT, ""},
                                     {"", "path", SHOW_TEXT, ""},
                                     {"status ", "status", SHOW_NUMBER, ""},
-                                    {NULL, NULL, SHOW_TEXT, NULL}};
+                                    {nullptr, nullptr, SHOW_TEXT, nullptr}};
 
 static const struct part reset[] = {
     {"events are missing here, up to entry ", "index", SHOW_NUMBER, ": reload the state"},
-    {NULL, NULL, SHOW_TEXT, NULL}};
+    {nullptr, nullptr, SHOW_TEXT, nullptr}};
 
 static const struct kind kinds[] = {
     {"granted", "schedule_id", TABLE_GOOD, grant},
@@ -117,7 +117,7 @@ static const struct kind kinds[] = {
     {"refused", "schedule_id", TABLE_FAINT, refused},
     {"admin", "token_name", TABLE_NOTABLE, admin},
     {"leader", "leader", TABLE_NOTABLE, leader},
-    {"reset", NULL, TABLE_BAD, reset},
+    {"reset", nullptr, TABLE_BAD, reset},
     {"host", "host", TABLE_NOTABLE, host},
     {"drain", "host", TABLE_NOTABLE, drain},
     {"halt", "job", TABLE_NOTABLE, halt},
@@ -125,12 +125,12 @@ static const struct kind kinds[] = {
 
 static const struct kind *kind_find(const char *name, size_t len)
 {
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+    for (size_t i = 0; i < _Countof(kinds); i++) {
         if (strlen(kinds[i].name) == len && memcmp(kinds[i].name, name, len) == 0) {
             return &kinds[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool event_kinds_check(const char *list)
@@ -138,7 +138,7 @@ bool event_kinds_check(const char *list)
     size_t len;
     do {
         len = strcspn(list, ",");
-        if (kind_find(list, len) == NULL) {
+        if (kind_find(list, len) == nullptr) {
             return false;
         }
         list += len + 1;
@@ -150,7 +150,7 @@ bool event_kinds_check(const char *list)
  * as a reason can't be taken for a column separator. */
 static void cell(const struct output *output, const char *text, enum table_colour colour, int width)
 {
-    char *escaped = text_escape(text != NULL && text[0] != 0 ? text : "-");
+    char *escaped = text_escape(text != nullptr && text[0] != 0 ? text : "-");
     size_t used = text_width(escaped);
     int padding = output->is_terminal && used < (size_t)width ? width - (int)used : 0;
     bool is_coloured = output->has_colour && colour != TABLE_PLAIN;
@@ -169,16 +169,16 @@ void event_line_print(const struct output *output, const char *name, const json_
     char when[64];
     char rest[REST_BYTES];
     (void)show_value(output, &at, data, when, sizeof when);
-    if (kind != NULL) {
+    if (kind != nullptr) {
         phrase(output, kind->parts, data, rest, sizeof rest);
     } else {
         char *text = json_dumps(data, JSON_COMPACT);
-        (void)snprintf(rest, sizeof rest, "%s", text != NULL ? text : "");
+        (void)snprintf(rest, sizeof rest, "%s", text != nullptr ? text : "");
         free(text);
     }
     cell(output, when, TABLE_FAINT, 19);
-    cell(output, name, kind != NULL && !show_is_skipped(data) ? kind->colour : TABLE_PLAIN, 9);
-    cell(output, kind != NULL && kind->subject != NULL ? json_string_value(json_object_get(data, kind->subject)) : NULL,
+    cell(output, name, kind != nullptr && !show_is_skipped(data) ? kind->colour : TABLE_PLAIN, 9);
+    cell(output, kind != nullptr && kind->subject != nullptr ? json_string_value(json_object_get(data, kind->subject)) : nullptr,
          TABLE_PLAIN, 16);
     cell(output, rest, TABLE_PLAIN, 0);
 }

@@ -25,7 +25,7 @@ const struct show_field timetable_record_fields[] = {
     {"declared estimate", "estimated_duration_ms", SHOW_DURATION, false},
     {"declared description", "description", SHOW_TEXT, false},
     {"source", "source", SHOW_TEXT, false},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 const struct part constraints_parts[] = {
@@ -40,7 +40,7 @@ const struct part constraints_parts[] = {
     {"reboots: ", "reboots", SHOW_FLAG, ""},
     {"group ", "group", SHOW_TEXT, ""},
     {"after ", "after", SHOW_WORDS, ""},
-    {NULL, NULL, SHOW_TEXT, NULL},
+    {nullptr, nullptr, SHOW_TEXT, nullptr},
 };
 
 /* Sets a string field without checking that it is UTF-8, because `text` may have been truncated inside a character. The
@@ -75,7 +75,7 @@ static void flatten_array(json_t *summary, const char *key)
     for (size_t i = 0; i < json_array_size(items); i++) {
         const json_t *item = json_array_get(items, i);
         const char *name = json_string_value(json_is_object(item) ? json_object_get(item, "occurrence") : item);
-        word_append(text, &len, name != NULL && name[0] != 0 ? name : "(anonymous)");
+        word_append(text, &len, name != nullptr && name[0] != 0 ? name : "(anonymous)");
     }
     text_set(summary, key, text);
 }
@@ -83,12 +83,12 @@ static void flatten_array(json_t *summary, const char *key)
 json_t *timetable_summary(const struct output *output, json_t *timetable)
 {
     static const struct part expression[] = {
-        {"", "cron", SHOW_TEXT, ""}, {"@every ", "every_ms", SHOW_DURATION, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+        {"", "cron", SHOW_TEXT, ""}, {"@every ", "every_ms", SHOW_DURATION, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
     static const struct part firing[] = {{"", "state", SHOW_OUTCOME, ""},      {"", "reason", SHOW_CODE, ""},
                                          {"", "planned_at", SHOW_INSTANT, ""}, {"", "count", SHOW_PLURAL, " firings"},
-                                         {"on ", "holder", SHOW_TEXT, ""},     {NULL, NULL, SHOW_TEXT, NULL}};
+                                         {"on ", "holder", SHOW_TEXT, ""},     {nullptr, nullptr, SHOW_TEXT, nullptr}};
     static const struct part unplanned[] = {
-        {"", "occurrence", SHOW_TEXT, ""}, {"by ", "holder", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+        {"", "occurrence", SHOW_TEXT, ""}, {"by ", "holder", SHOW_TEXT, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
     json_t *summary = json_object();
     json_object_update(summary, timetable);
     char text[TEXT_BYTES];
@@ -108,7 +108,7 @@ json_t *timetable_summary(const struct output *output, json_t *timetable)
     flatten_array(summary, "conflicts");
     flatten_array(summary, "triggers");
     static const char *const optional[] = {"estimated_duration_ms", "description", "source"};
-    for (size_t i = 0; i < sizeof optional / sizeof optional[0]; i++) {
+    for (size_t i = 0; i < _Countof(optional); i++) {
         /* Remove a null field, so that the printed record has no line for it. */
         if (json_is_null(json_object_get(summary, optional[i]))) {
             (void)json_object_del(summary, optional[i]);
@@ -122,7 +122,7 @@ json_t *firing_summary(const struct output *output, json_t *firing)
     static const char *const marks[] = {"trigger", "ahead", "unplanned", "forced"};
     static const struct part link[] = {{"rerun of ", "rerun_of", SHOW_INSTANT, ""},
                                        {"rerun as ", "rerun", SHOW_TEXT, ""},
-                                       {NULL, NULL, SHOW_TEXT, NULL}};
+                                       {nullptr, nullptr, SHOW_TEXT, nullptr}};
     static const struct part note[] = {{"", "marks", SHOW_TEXT, ""},
                                        {"", "unreported", SHOW_UNREPORTED, ""},
                                        {"outlived its lock and took ", "duration_ms", SHOW_TIME, ""},
@@ -130,12 +130,12 @@ json_t *firing_summary(const struct output *output, json_t *firing)
                                        {"from ", "first_planned_at", SHOW_INSTANT, ""},
                                        {"", "link", SHOW_TEXT, ""},
                                        {"so far ", "pending_reason", SHOW_TEXT, ""},
-                                       {NULL, NULL, SHOW_TEXT, NULL}};
+                                       {nullptr, nullptr, SHOW_TEXT, nullptr}};
     json_t *summary = json_object();
     json_object_update(summary, firing);
     char text[TEXT_BYTES] = "";
     size_t len = 0;
-    for (size_t i = 0; i < sizeof marks / sizeof marks[0]; i++) {
+    for (size_t i = 0; i < _Countof(marks); i++) {
         if (json_is_true(json_object_get(firing, marks[i]))) {
             word_append(text, &len, marks[i]);
         }
@@ -148,7 +148,7 @@ json_t *firing_summary(const struct output *output, json_t *firing)
     /* Only a round has "text". */
     if (!output->is_terminal && json_is_string(json_object_get(firing, "text"))) {
         static const struct part round[] = {
-            {"", "text", SHOW_TEXT, ""}, {"", "message", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+            {"", "text", SHOW_TEXT, ""}, {"", "message", SHOW_TEXT, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
         phrase(output, round, firing, text, sizeof text);
         text_set(summary, "message", text);
     }

@@ -26,7 +26,7 @@ static const struct show_field policy_fields[] = {
     {"95% take", "duration_p95_ms", SHOW_TIME, false},
     {"99% take", "duration_p99_ms", SHOW_TIME, false},
     {"estimate too low", "estimate_risky", SHOW_YES, false},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 static void record_print(const struct output *output, const json_t *schedule)
@@ -45,8 +45,8 @@ static void record_print(const struct output *output, const json_t *schedule)
 void schedule_print(struct request *request, json_t *policy, json_t *timetable)
 {
     json_t *schedule =
-        policy != NULL ? policy : json_pack("{s:O?}", "schedule_id", json_object_get(timetable, "schedule_id"));
-    if (timetable != NULL) {
+        policy != nullptr ? policy : json_pack("{s:O?}", "schedule_id", json_object_get(timetable, "schedule_id"));
+    if (timetable != nullptr) {
         json_object_set_new(schedule, "timetable", timetable);
     }
     if (request->common.json) {
@@ -62,7 +62,7 @@ static bool timetables_differ(const json_t *a, const json_t *b)
     static const char *const keys[] = {"cron",         "every_ms",       "timezone",   "window_ms",
                                        "max_attempts", "retry_delay_ms", "constraints"};
     bool differ = false;
-    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+    for (size_t i = 0; i < _Countof(keys); i++) {
         differ |= !json_equal(json_object_get(a, keys[i]), json_object_get(b, keys[i]));
     }
     return differ;
@@ -101,7 +101,7 @@ static void names_extend(json_t *names, const json_t *added)
 json_t *schedule_merge_participants(struct request *request, const char *job)
 {
     json_t *participants = rolling_participants(request, job);
-    json_t *merged = request->code == 0 ? json_incref(json_array_get(participants, 0)) : NULL;
+    json_t *merged = request->code == 0 ? json_incref(json_array_get(participants, 0)) : nullptr;
     for (size_t i = 1; i < json_array_size(participants); i++) {
         const json_t *participant = json_array_get(participants, i);
         names_extend(json_object_get(merged, "declarers"), json_object_get(participant, "declarers"));
@@ -120,21 +120,21 @@ static void get(struct request *request, const char *schedule, bool only_policy)
     char *policy_path = request_path("/schedules/", schedule, "");
     struct baton_call call = {.method = "GET", .path = policy_path, .may_repeat = true};
     struct baton_result result;
-    json_t *response = NULL;
-    json_t *timetable = NULL;
+    json_t *response = nullptr;
+    json_t *timetable = nullptr;
     (void)baton_call(request->client, &call, &response, &result);
     if (only_policy) {
         (void)json_object_del(response, "timetable");
     } else if (result.status == BATON_OK || request_is_not_found(&result)) {
         timetable = schedule_merge_participants(request, schedule);
-        if (timetable == NULL && result.status != BATON_OK) {
+        if (timetable == nullptr && result.status != BATON_OK) {
             timetable = request_try(request, "GET", request_path("/schedules/", schedule, "/timetable"));
         }
     }
-    if (timetable != NULL) {
-        schedule_print(request, result.status == BATON_OK ? json_incref(response) : NULL, timetable);
+    if (timetable != nullptr) {
+        schedule_print(request, result.status == BATON_OK ? json_incref(response) : nullptr, timetable);
     } else if (request->code == 0 && request_check(request, &result, response)) {
-        schedule_print(request, json_incref(response), NULL);
+        schedule_print(request, json_incref(response), nullptr);
     }
     json_decref(response);
     free(policy_path);
@@ -145,7 +145,7 @@ int schedule_get(int argc, char **argv)
     struct request request;
     bool only_policy = false;
     const struct option_entry options[] = {
-        {"policy", 0, NULL, "only the policy; exit with 1 if there is none", .flag = &only_policy},
+        {"policy", 0, nullptr, "only the policy; exit with 1 if there is none", .flag = &only_policy},
         {0},
     };
     const struct usage usage = {

@@ -23,7 +23,7 @@ static const struct show_field fields[] = {
     {"NEXT", "next_at", SHOW_INSTANT, false},
     {"CONFLICTS", "conflicts", SHOW_TEXT, false},
     {"LAST PROBLEM", "last_problem", SHOW_TEXT, false},
-    {NULL, NULL, SHOW_TEXT, false},
+    {nullptr, nullptr, SHOW_TEXT, false},
 };
 
 static json_int_t attempts_of(const json_t *object)
@@ -54,14 +54,14 @@ static void print_table(struct pages *policies, struct pages *timetables)
     for (;;) {
         json_t *policy = pages_peek(policies);
         json_t *timetable = pages_peek(timetables);
-        if ((policy == NULL && timetable == NULL) || policies->request->code != 0) {
+        if ((policy == nullptr && timetable == nullptr) || policies->request->code != 0) {
             break;
         }
-        int order = policy == NULL ? 1
-                    : timetable == NULL
+        int order = policy == nullptr ? 1
+                    : timetable == nullptr
                         ? -1
                         : strcmp(result_string(policy, "schedule_id"), result_string(timetable, "schedule_id"));
-        row_add(&listing, order <= 0 ? policy : NULL, order >= 0 ? timetable : NULL);
+        row_add(&listing, order <= 0 ? policy : nullptr, order >= 0 ? timetable : nullptr);
         if (order <= 0) {
             pages_advance(policies);
         }
@@ -78,7 +78,7 @@ static void print_document(struct pages *policies, struct pages *timetables)
 {
     const struct request *request = policies->request;
     pages_print_json(policies, "{");
-    if (pages_peek(timetables) != NULL) {
+    if (pages_peek(timetables) != nullptr) {
         pages_print_json(timetables, ",");
     }
     if (request->code == 0) {

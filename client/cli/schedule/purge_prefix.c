@@ -38,7 +38,7 @@ static bool has_policy(struct request *request, const char *id)
     struct pages pages = {.request = request, .path = request_path("/schedules?prefix=", id, ""), .key = "schedules"};
     size_t len = strlen(id);
     bool is_found = false;
-    for (const json_t *policy; !is_found && (policy = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+    for (const json_t *policy; !is_found && (policy = pages_peek(&pages)) != nullptr; pages_advance(&pages)) {
         const char *other = result_string(policy, "schedule_id");
         is_found = strncmp(other, id, len) == 0 && (other[len] == 0 || other[len] == '@');
     }
@@ -51,7 +51,7 @@ static void purge_send(struct request *request, const char *id, struct tally *ta
     char *path = request_path("/schedules/", id, PURGE_ROUTE);
     struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true};
     struct baton_result result;
-    json_t *response = NULL;
+    json_t *response = nullptr;
     (void)baton_call(request->client, &call, &response, &result);
     if (strcmp(result.code, "lock_held") == 0) {
         tally->kept++;
@@ -72,7 +72,7 @@ static void purge_if_unused(struct request *request, const json_t *row, struct t
         return;
     }
     json_t *job = request_try(request, "GET", request_path("/status/", id, ""));
-    if (job == NULL) {
+    if (job == nullptr) {
         return;
     }
     if (status_shows_use(job) || has_policy(request, id)) {
@@ -96,7 +96,7 @@ static void signal_note(int number)
 
 static void stop_signals_handle(void (*handler)(int))
 {
-    for (size_t i = 0; i < sizeof stop_signals / sizeof stop_signals[0]; i++) {
+    for (size_t i = 0; i < _Countof(stop_signals); i++) {
         if (signal(stop_signals[i], handler) == SIG_IGN) { /* an ignored signal stays ignored, as under nohup */
             (void)signal(stop_signals[i], SIG_IGN);
         }
@@ -108,8 +108,8 @@ static void stop_signals_handle(void (*handler)(int))
 static void purge_pages(struct request *request, const char *prefix, struct tally *tally)
 {
     struct pages pages;
-    (void)collection_list(&pages, request, &collection_jobs, NULL, prefix);
-    for (const json_t *row; request->code == 0 && caught_signal == 0 && (row = pages_peek(&pages)) != NULL;
+    (void)collection_list(&pages, request, &collection_jobs, nullptr, prefix);
+    for (const json_t *row; request->code == 0 && caught_signal == 0 && (row = pages_peek(&pages)) != nullptr;
          pages_advance(&pages)) {
         purge_if_unused(request, row, tally);
     }
@@ -126,7 +126,7 @@ static void tally_print(struct request *request, const char *prefix, const struc
     if (request->common.json) {
         request_print(request,
                       json_pack("{s:s, s:I, s:I}", "prefix", prefix, "purged", tally->purged, "kept", tally->kept),
-                      NULL);
+                      nullptr);
         return;
     }
     FILE *file = request->output.file;

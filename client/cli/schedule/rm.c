@@ -27,12 +27,12 @@ static void remove_from_all_hosts(struct request *request, const char *job, cons
     }
     json_t *responses = rolling_write(request, "DELETE", route, participants);
     json_t *response = json_array_get(responses, 0);
-    if (response != NULL) {
+    if (response != nullptr) {
         json_decref(request_try(request, "DELETE", request_path("/schedules/", job, route)));
         json_object_set_new(response, "schedule_id", json_string(job));
-        request_print(request, request->code == 0 ? json_incref(response) : NULL, NULL);
+        request_print(request, request->code == 0 ? json_incref(response) : nullptr, nullptr);
     } else if (request->code == 0) {
-        request_record(request, "DELETE", request_path("/schedules/", job, route), NULL, NULL);
+        request_record(request, "DELETE", request_path("/schedules/", job, route), nullptr, nullptr);
     }
     json_decref(responses);
     json_decref(participants);
@@ -60,17 +60,17 @@ static bool has_settings_of_admin(const json_t *timetable)
 static json_t *timetable_reset(struct request *request, const char *job, const json_t *timetable)
 {
     bool is_enforced = json_is_true(json_object_get(timetable, "enforced"));
-    json_t *participants = is_enforced ? rolling_participants(request, job) : NULL;
+    json_t *participants = is_enforced ? rolling_participants(request, job) : nullptr;
     json_t *resets = has_settings_of_admin(timetable)
                          ? json_pack("{s:n, s:n, s:n, s:n}", "enforced", "window_ms", "max_attempts", "retry_delay_ms")
                          : json_pack("{s:n}", "enforced");
-    json_t *body = json_array_size(participants) == 0 ? schedule_timetable_body(timetable, resets) : NULL;
-    json_t *response = NULL;
+    json_t *body = json_array_size(participants) == 0 ? schedule_timetable_body(timetable, resets) : nullptr;
+    json_t *response = nullptr;
     if (request->code == 0) {
-        response = request_fetch(request, body != NULL ? "PUT" : "DELETE",
+        response = request_fetch(request, body != nullptr ? "PUT" : "DELETE",
                                  request_path("/schedules/", job, "/timetable"), body);
     }
-    if (response != NULL && is_enforced) {
+    if (response != nullptr && is_enforced) {
         command_complain("the timetable of %s is no longer enforced: its hosts can change it again", job);
     }
     json_decref(body);
@@ -94,12 +94,12 @@ static void remove_rules(struct request *request, const char *job)
     json_t *timetable = request_try(request, "GET", request_path("/schedules/", job, "/timetable"));
     if (is_set_by_admin(timetable)) {
         json_t *policy = request_try(request, "DELETE", request_path("/schedules/", job, ""));
-        json_t *ended = request->code == 0 ? timetable_reset(request, job, timetable) : NULL;
-        request_print(request, request->code == 0 ? json_incref(policy != NULL ? policy : ended) : NULL, NULL);
+        json_t *ended = request->code == 0 ? timetable_reset(request, job, timetable) : nullptr;
+        request_print(request, request->code == 0 ? json_incref(policy != nullptr ? policy : ended) : nullptr, nullptr);
         json_decref(ended);
         json_decref(policy);
     } else if (request->code == 0) {
-        request_record(request, "DELETE", request_path("/schedules/", job, ""), NULL, NULL);
+        request_record(request, "DELETE", request_path("/schedules/", job, ""), nullptr, nullptr);
     }
     json_decref(timetable);
 }
@@ -115,7 +115,7 @@ static void remove_part(struct request *request, const char *job, const struct r
         remove_from_all_hosts(request, job, "/occurrences", false);
     } else if (removal->purge) { /* the service purges the participants too */
         request->what = "job";
-        request_record(request, "DELETE", request_path("/schedules/", job, PURGE_ROUTE), NULL, NULL);
+        request_record(request, "DELETE", request_path("/schedules/", job, PURGE_ROUTE), nullptr, nullptr);
     } else {
         request->what = "policy for schedule";
         remove_rules(request, job);
@@ -143,11 +143,11 @@ int schedule_rm(int argc, char **argv)
     struct request request;
     struct removal removal = {0};
     const struct option_entry options[] = {
-        {"timetable", 0, NULL, "remove the timetable instead; clients that still have the job\ndeclare it again",
+        {"timetable", 0, nullptr, "remove the timetable instead; clients that still have the job\ndeclare it again",
          .flag = &removal.timetable},
-        {"occurrences", 0, NULL, "clear the occurrence memory instead: past firings can run again",
+        {"occurrences", 0, nullptr, "clear the occurrence memory instead: past firings can run again",
          .flag = &removal.occurrences},
-        {"purge", 0, NULL,
+        {"purge", 0, nullptr,
          "remove everything: policy, timetable, firings, runs and\noccurrence memory; rejected while the lock is held",
          .flag = &removal.purge},
         {0},
@@ -172,7 +172,7 @@ int schedule_rm(int argc, char **argv)
         if (removal.timetable + removal.occurrences + removal.purge > 1) {
             command_complain("give only one of --timetable, --occurrences and --purge (see baton schedule rm --help)");
             request_fail(&request, EXIT_USAGE);
-        } else if (strchr(request.arguments.list[0], '*') != NULL) {
+        } else if (strchr(request.arguments.list[0], '*') != nullptr) {
             remove_by_pattern(&request, request.arguments.list[0], &removal);
         } else {
             remove_part(&request, request.arguments.list[0], &removal);

@@ -56,7 +56,7 @@ static void part_close(struct part *part)
 /* Returns false if `text` is not UTF-8. */
 static bool text_change(json_t *changes, const char *key, const char *text)
 {
-    return text == NULL || json_object_set_new(changes, key, text[0] != 0 ? json_string(text) : json_null()) == 0;
+    return text == nullptr || json_object_set_new(changes, key, text[0] != 0 ? json_string(text) : json_null()) == 0;
 }
 
 static void number_change(json_t *changes, const char *key, uint64_t number)
@@ -98,7 +98,7 @@ static bool cron_fill(json_t *changes, const char *cron)
         command_complain("--cron: %s", why);
         return false;
     }
-    if (zone[0] != 0 && json_object_get(changes, "timezone") == NULL) {
+    if (zone[0] != 0 && json_object_get(changes, "timezone") == nullptr) {
         json_object_set_new(changes, "timezone", json_null());
     }
     json_object_set_new(changes, "every_ms", json_null());
@@ -121,7 +121,7 @@ static bool every_fill(json_t *changes, const char *every)
     }
     request_set_number(changes, "every_ms", (uint64_t)parsed.every_s * 1000);
     json_object_set_new(changes, "cron", json_null());
-    if (json_object_get(changes, "timezone") == NULL) {
+    if (json_object_get(changes, "timezone") == nullptr) {
         json_object_set_new(changes, "timezone", json_null());
     }
     return true;
@@ -130,8 +130,8 @@ static bool every_fill(json_t *changes, const char *every)
 /* Returns false after reporting an error. */
 static bool timetable_fill(json_t *changes, const struct timetable_options *timetable)
 {
-    const char *times = timetable->cron != NULL ? timetable->cron : timetable->every;
-    if (timetable->cron != NULL && timetable->every != NULL) {
+    const char *times = timetable->cron != nullptr ? timetable->cron : timetable->every;
+    if (timetable->cron != nullptr && timetable->every != nullptr) {
         command_complain("give either --cron or --every, not both");
         return false;
     }
@@ -150,7 +150,7 @@ static bool timetable_fill(json_t *changes, const struct timetable_options *time
     if (timetable->enforced) {
         json_object_set_new(changes, "enforced", json_true());
     }
-    return times == NULL || (timetable->cron != NULL ? cron_fill(changes, times) : every_fill(changes, times));
+    return times == nullptr || (timetable->cron != nullptr ? cron_fill(changes, times) : every_fill(changes, times));
 }
 
 /* ---- from changes to request bodies ---- */
@@ -162,7 +162,7 @@ static bool part_is_changed(const struct part *part)
 
 static bool part_changes(const struct part *part, const char *key)
 {
-    return json_object_get(part->changes, key) != NULL;
+    return json_object_get(part->changes, key) != nullptr;
 }
 
 static uint64_t part_number(const struct part *part, const char *key, uint64_t otherwise)
@@ -175,9 +175,9 @@ static uint64_t part_number(const struct part *part, const char *key, uint64_t o
 static json_t *body_make(const char *const *keys, const json_t *stored, const json_t *changes)
 {
     json_t *body = json_object();
-    for (; *keys != NULL; keys++) {
-        json_t *value = json_object_get(json_object_get(changes, *keys) != NULL ? changes : stored, *keys);
-        if (value != NULL && !json_is_null(value)) {
+    for (; *keys != nullptr; keys++) {
+        json_t *value = json_object_get(json_object_get(changes, *keys) != nullptr ? changes : stored, *keys);
+        if (value != nullptr && !json_is_null(value)) {
             json_object_set(body, *keys, value);
         }
     }
@@ -188,14 +188,14 @@ static json_t *policy_body(const json_t *stored, const json_t *changes)
 {
     static const char *const keys[] = {
         "estimated_duration_ms", "safety_margin_ms",  "max_ttl_ms",  "min_hold_ms", "slots", "group",
-        "max_attempts",          "expected_every_ms", "description", NULL};
+        "max_attempts",          "expected_every_ms", "description", nullptr};
     return body_make(keys, stored, changes);
 }
 
 json_t *schedule_timetable_body(const json_t *stored, const json_t *changes)
 {
     static const char *const keys[] = {"cron",         "every_ms",       "timezone", "window_ms",
-                                       "max_attempts", "retry_delay_ms", "enforced", NULL};
+                                       "max_attempts", "retry_delay_ms", "enforced", nullptr};
     return body_make(keys, stored, changes);
 }
 
@@ -216,7 +216,7 @@ static void rolling_read(struct request *request, struct part *timetable, struct
     bool is_served = timetable_is_served(timetable->stored);
     if (is_rolling && !part_changes(timetable, "enforced")) {
         rolling->timetables = json_incref(participants);
-        rolling->has_stray = timetable->stored != NULL && !is_served;
+        rolling->has_stray = timetable->stored != nullptr && !is_served;
         if (is_served) {
             (void)json_array_append(rolling->timetables, timetable->stored);
         }
@@ -273,18 +273,18 @@ static bool cron_check(const char *option, const char *cron, const char *zone_na
     struct zone zone;
     char prefix[ZONE_NAME_BYTES];
     char why[512];
-    int64_t now_s = time(NULL);
+    int64_t now_s = time(nullptr);
     if (!timetable_parse(cron, &timetable, prefix, why, sizeof why)) {
         command_complain("%s: %s", option, why);
         return false;
     }
-    if (prefix[0] != 0 && zone_name != NULL) {
+    if (prefix[0] != 0 && zone_name != nullptr) {
         command_complain("the cron expression already names the time zone %s: omit --timezone, or give --cron without "
                          "a zone",
                          prefix);
         return false;
     }
-    const char *name = zone_name != NULL ? zone_name : prefix[0] != 0 ? prefix : "UTC";
+    const char *name = zone_name != nullptr ? zone_name : prefix[0] != 0 ? prefix : "UTC";
     if (!zone_make(&zone, name, now_s, why, sizeof why)) {
         command_complain("%s: %s", prefix[0] != 0 ? "--cron" : "--timezone", why);
         return false;
@@ -320,17 +320,17 @@ static bool timetable_check(const struct part *timetable, const struct part *pol
 {
     const char *cron = json_string_value(json_object_get(timetable->body, "cron"));
     const char *zone_name = json_string_value(json_object_get(timetable->body, "timezone"));
-    if (cron == NULL && json_object_get(timetable->body, "every_ms") == NULL) {
+    if (cron == nullptr && json_object_get(timetable->body, "every_ms") == nullptr) {
         command_complain("a new timetable requires either --cron or --every (see baton schedule set --help)");
         return false;
     }
-    if (cron == NULL && json_is_string(json_object_get(timetable->changes, "timezone"))) {
+    if (cron == nullptr && json_is_string(json_object_get(timetable->changes, "timezone"))) {
         command_complain("--timezone requires --cron: --every is counted from the Unix epoch, unless it has \"from\"");
         return false;
     }
-    bool moves_cron = cron != NULL && (part_changes(timetable, "cron") || part_changes(timetable, "timezone"));
+    bool moves_cron = cron != nullptr && (part_changes(timetable, "cron") || part_changes(timetable, "timezone"));
     return window_check(timetable, policy) &&
-           (!moves_cron || cron_check(options->every != NULL ? "--every" : "--cron", cron, zone_name));
+           (!moves_cron || cron_check(options->every != nullptr ? "--every" : "--cron", cron, zone_name));
 }
 
 /* Applies `changes` to each host's timetable, checks the results, and fills `rolling->writes`. A host that already has
@@ -340,7 +340,7 @@ static bool rolling_plan(struct rolling_change *rolling, json_t *changes, const 
                          const struct timetable_options *options)
 {
     rolling->writes = json_array();
-    json_t *checked = NULL; /* most hosts have the same timetable, which needs one check and at most one warning */
+    json_t *checked = nullptr; /* most hosts have the same timetable, which needs one check and at most one warning */
     bool is_valid = true;
     for (size_t i = 0; is_valid && i < json_array_size(rolling->timetables); i++) {
         json_t *stored = json_array_get(rolling->timetables, i);
@@ -349,7 +349,7 @@ static bool rolling_plan(struct rolling_change *rolling, json_t *changes, const 
         is_valid = json_equal(host.body, checked) || timetable_check(&host, policy, options);
         json_decref(checked);
         checked = json_incref(host.body);
-        json_t *before = schedule_timetable_body(stored, NULL);
+        json_t *before = schedule_timetable_body(stored, nullptr);
         if (!json_equal(host.body, before)) {
             const char *id = result_string(stored, "schedule_id");
             (void)json_array_append_new(rolling->writes, json_pack("{s:s, s:O}", "schedule_id", id, "body", host.body));
@@ -367,7 +367,7 @@ static bool rolling_plan(struct rolling_change *rolling, json_t *changes, const 
 static json_t *part_write(struct request *request, const char *route, const struct part *part)
 {
     if (request->code != 0 || !part_is_changed(part)) {
-        return NULL;
+        return nullptr;
     }
     return request_fetch(request, "PUT", request_path("/schedules/", request->arguments.list[0], route), part->body);
 }
@@ -378,7 +378,7 @@ static void parts_write(struct request *request, const struct part *policy, cons
     json_t *new_timetable = part_write(request, "/timetable", timetable);
     if (request->code == 0) {
         schedule_print(request, new_policy, new_timetable);
-    } else if (new_policy != NULL) {
+    } else if (new_policy != nullptr) {
         command_complain("the policy was set, but the timetable was not");
         json_decref(new_policy);
     }
@@ -393,12 +393,12 @@ static void rolling_parts_write(struct request *request, const struct part *poli
     if (rolling->has_stray) {
         json_decref(request_try(request, "DELETE", request_path("/schedules/", job, "/timetable")));
     }
-    json_t *merged = request->code == 0 ? schedule_merge_participants(request, job) : NULL;
+    json_t *merged = request->code == 0 ? schedule_merge_participants(request, job) : nullptr;
     if (request->code == 0) {
         schedule_print(request, json_incref(new_policy), merged);
-    } else if (new_policy != NULL || json_array_size(responses) > 0) {
+    } else if (new_policy != nullptr || json_array_size(responses) > 0) {
         command_complain("%s%zu of %zu hosts' timetables were changed: run the command again",
-                         new_policy != NULL ? "the policy was set, and " : "", json_array_size(responses),
+                         new_policy != nullptr ? "the policy was set, and " : "", json_array_size(responses),
                          json_array_size(rolling->writes));
     }
     json_decref(responses);
@@ -417,7 +417,7 @@ static void set(struct request *request, const struct policy_options *policy_opt
         command_complain("give a setting to change, or reset the policy with baton schedule rm (see --help)");
         request_fail(request, EXIT_USAGE);
     } else if (parts_read(request, &policy, &timetable, &rolling)) {
-        bool is_rolling = rolling.timetables != NULL;
+        bool is_rolling = rolling.timetables != nullptr;
         bool is_valid = is_rolling
                             ? rolling_plan(&rolling, timetable.changes, &policy, timetable_options)
                             : !part_is_changed(&timetable) || timetable_check(&timetable, &policy, timetable_options);
@@ -439,7 +439,7 @@ int schedule_set(int argc, char **argv)
 {
     struct request request;
     struct policy_options policy = {OPTION_ABSENT, OPTION_ABSENT, OPTION_ABSENT, OPTION_ABSENT, OPTION_ABSENT,
-                                    OPTION_ABSENT, OPTION_ABSENT, NULL,          NULL};
+                                    OPTION_ABSENT, OPTION_ABSENT, nullptr,          nullptr};
     struct timetable_options timetable = {
         .window_ms = OPTION_ABSENT, .retry_delay_ms = OPTION_ABSENT, .attempts = OPTION_ABSENT};
     const struct option_entry options[] = {
@@ -472,7 +472,7 @@ int schedule_set(int argc, char **argv)
          .number = &timetable.attempts, .may_be_empty = true},
         {"retry-delay", 0, "DUR", "timetable: minimum time between two attempts (default: 0)",
          .duration_ms = &timetable.retry_delay_ms, .may_be_empty = true},
-        {"enforced", 0, NULL,
+        {"enforced", 0, nullptr,
          "timetable: only admins can change it, and every acquire without an\noccurrence counts as the current firing; "
          "a later move\n"
          "or rollback that you don't declare can lose a run",

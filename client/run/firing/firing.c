@@ -47,7 +47,7 @@ void firing_amend_request(const struct firing *firing, struct baton_request *req
 {
     bool has_stage_failed = firing->decline.reason == DECLINE_CONDITION && firing->decline.is_of_stage;
     request->decline = has_stage_failed ? "stage_failed" : decline_reason_name(firing->decline.reason);
-    request->message = request->decline != NULL ? result_nonempty(firing->decline.message) : NULL;
+    request->message = request->decline != nullptr ? result_nonempty(firing->decline.message) : nullptr;
     request->flags |= firing->is_rerun ? BATON_RERUNS : 0u;
     request->flags |= firing->rules.skips_overlap ? ACQUIRE_SKIP_OVERLAP : 0u;
     if (firing->rules.reports_stage) {

@@ -62,7 +62,7 @@ bool refusal_is_constraint(const struct baton_result *result)
 
 bool refusal_is_parent(const struct baton_result *result)
 {
-    return is_blocked_by(result, "dependency") || strstr(result->blocked_by, "parent_") != NULL;
+    return is_blocked_by(result, "dependency") || strstr(result->blocked_by, "parent_") != nullptr;
 }
 
 bool refusal_is_frozen(const struct baton_result *result)

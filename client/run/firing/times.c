@@ -16,7 +16,7 @@ uint64_t firing_times_draw_ms(const char *holder, const char *schedule, const ch
 {
     uint64_t hash = 0xcbf29ce484222325u;
     const char *const texts[] = {holder, " ", schedule, " ", occurrence};
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         for (const char *at = texts[i]; *at != 0; at++) {
             hash = (hash ^ (unsigned char)*at) * 0x100000001b3u;
         }

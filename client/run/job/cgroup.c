@@ -23,11 +23,11 @@ static bool find_mount(struct mount *mount)
     char line[2 * PATH_MAX];
     bool found = false;
     FILE *file = fopen("/proc/self/mountinfo", "re");
-    while (file != NULL && !found && fgets(line, sizeof line, file) != NULL) {
-        found = strstr(line, " - cgroup2 ") != NULL &&
+    while (file != nullptr && !found && fgets(line, sizeof line, file) != nullptr) {
+        found = strstr(line, " - cgroup2 ") != nullptr &&
                 sscanf(line, "%*s %*s %*s %4095s %4095s", mount->root, mount->point) == 2;
     }
-    if (file != NULL) {
+    if (file != nullptr) {
         (void)fclose(file);
     }
     return found;
@@ -39,10 +39,10 @@ static bool find_own(char own[PATH_MAX])
     char line[2 * PATH_MAX];
     bool found = false;
     FILE *file = fopen("/proc/self/cgroup", "re");
-    while (file != NULL && !found && fgets(line, sizeof line, file) != NULL) {
+    while (file != nullptr && !found && fgets(line, sizeof line, file) != nullptr) {
         found = sscanf(line, "0::%4095[^\n]", own) == 1;
     }
-    if (file != NULL) {
+    if (file != nullptr) {
         (void)fclose(file);
     }
     return found;
@@ -131,7 +131,7 @@ void cgroup_dissolve(const struct cgroup *cgroup)
     }
     for (int i = 0; i < DISSOLVE_ROUNDS && !cgroup_remove(cgroup); i++) { /* the processes may fork meanwhile */
         move_to_parent(directory);
-        (void)poll(NULL, 0, 1); /* wait 1 ms, since a process that is exiting can't be moved */
+        (void)poll(nullptr, 0, 1); /* wait 1 ms, since a process that is exiting can't be moved */
     }
     (void)close(directory);
 }
@@ -141,7 +141,7 @@ void cgroup_dissolve(const struct cgroup *cgroup)
  * it. */
 static void remove_empty_parents(struct cgroup *cgroup)
 {
-    for (char *end; (end = strrchr(cgroup->path, '/')) != NULL;) {
+    for (char *end; (end = strrchr(cgroup->path, '/')) != nullptr;) {
         *end = 0;
         if (strncmp(basename(cgroup->path), CGROUP_NAME_PREFIX, strcspn(CGROUP_NAME_PREFIX, "%")) != 0 ||
             !cgroup_remove(cgroup)) {

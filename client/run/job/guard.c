@@ -133,7 +133,7 @@ static void guard_settle(const struct guard *guard)
     }
     const struct guard_setup *setup = guard->setup;
     const int kept[] = {guard->socket, guard->signals, guard->timer, setup->cgroup.kill, setup->options.held_fd};
-    process_close_but(kept, sizeof kept / sizeof kept[0]);
+    process_close_but(kept, _Countof(kept));
     process_rename("baton-guard");
 }
 
@@ -146,7 +146,7 @@ void guard_set_timer(int timer, uint64_t at_ns)
         now_ns = guard_now_ns();
         uint64_t left_ns = at_ns > now_ns ? at_ns - now_ns : 1; /* 0 would disarm the timer */
         struct itimerspec next = {.it_value = {(time_t)(left_ns / 1000000000u), (long)(left_ns % 1000000000u)}};
-        (void)timerfd_settime(timer, 0, &next, NULL);
+        (void)timerfd_settime(timer, 0, &next, nullptr);
     } while (guard_now_ns() - now_ns > 1000000);
 }
 
@@ -200,12 +200,12 @@ static bool guard_reap(struct guard *guard)
             atomic_store(&shared->ended_ns, guard_now_ns());
         }
         guard->inner_died = guard->inner_died || pid == atomic_load(&shared->inner);
-        (void)waitpid(pid, NULL, WNOHANG | __WALL);
+        (void)waitpid(pid, nullptr, WNOHANG | __WALL);
     }
     return false;
 }
 
-static _Noreturn void guard_end(struct guard *guard)
+[[noreturn]] static void guard_end(struct guard *guard)
 {
     atomic_store(&guard->shared->over, true);
     (void)cgroup_remove(&guard->setup->cgroup);
@@ -251,7 +251,7 @@ static bool inner_awaits_work(const struct guard *guard)
 }
 
 /* Ends the job, and leaves its remaining processes running. */
-static _Noreturn void inner_keep(struct guard *guard)
+[[noreturn]] static void inner_keep(struct guard *guard)
 {
     guard->setup->tree.spares_daemons = false;
     atomic_store(&guard->shared->kept, tree_count(&guard->setup->tree, getpid()));
@@ -408,7 +408,7 @@ static uint64_t inner_step(struct guard *guard, uint64_t now)
     return now < kill_ns ? kill_ns : guard_kill(guard);
 }
 
-static _Noreturn void inner_run(struct guard_setup *setup, pid_t outer)
+[[noreturn]] static void inner_run(struct guard_setup *setup, pid_t outer)
 {
     struct guard guard = {.setup = setup, .shared = setup->shared, .socket = setup->inner_socket, .outer = outer};
     setup->tree.session = getsid(0);

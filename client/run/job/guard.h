@@ -59,7 +59,7 @@ struct guard_setup {
 };
 
 /* The main function of the outer guard. Call it right after the fork, with all signals blocked. */
-_Noreturn void guard_run(struct guard_setup *setup);
+[[noreturn]] void guard_run(struct guard_setup *setup);
 
 /* The progress of killing a job. That can take several rounds, because a process that forks may escape one round, and a
  * process that is stuck in the kernel dies only later. */

@@ -47,10 +47,10 @@ void job_heritage_get(struct job_heritage *heritage)
 {
     *heritage = (struct job_heritage){0};
     (void)sigemptyset(&heritage->ignored);
-    (void)pthread_sigmask(SIG_SETMASK, NULL, &heritage->blocked);
+    (void)pthread_sigmask(SIG_SETMASK, nullptr, &heritage->blocked);
     for (int number = 1; number < NSIG; number++) {
         struct sigaction action;
-        if (sigaction(number, NULL, &action) == 0 && action.sa_handler == SIG_IGN) {
+        if (sigaction(number, nullptr, &action) == 0 && action.sa_handler == SIG_IGN) {
             (void)sigaddset(&heritage->ignored, number);
         }
     }
@@ -76,7 +76,7 @@ static void job_free(struct job *job)
     job_close_file(&job->events);
     cgroup_close(&job->cgroup);
     tree_close(&job->tree);
-    if (job->shared != NULL) {
+    if (job->shared != nullptr) {
         (void)munmap(job->shared, sizeof *job->shared);
     }
     free(job);
@@ -102,9 +102,9 @@ static bool job_open(struct job *job, struct guard_setup *setup)
 {
     int outer[2] = {-1, -1};
     int inner[2] = {-1, -1};
-    void *memory = mmap(NULL, sizeof *job->shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    job->shared = memory == MAP_FAILED ? NULL : memory;
-    if (job->shared == NULL || !tree_open(&job->tree) ||
+    void *memory = mmap(nullptr, sizeof *job->shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    job->shared = memory == MAP_FAILED ? nullptr : memory;
+    if (job->shared == nullptr || !tree_open(&job->tree) ||
         socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, outer) != 0) {
         return false;
     }
@@ -137,7 +137,7 @@ static bool job_fork(struct job *job, struct guard_setup *setup)
         guard_run(setup);
     }
     int error = errno;
-    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
+    (void)pthread_sigmask(SIG_SETMASK, &before, nullptr);
     errno = error;
     return job->outer > 0;
 }
@@ -147,8 +147,8 @@ struct job *job_start(const struct job_options *options, struct job_result *resu
     struct guard_setup setup = {.options = *options, .outer_socket = -1, .inner_socket = -1};
     *result = (struct job_result){.end = JOB_NO_PROCESS, .error = ENOMEM};
     struct job *job = calloc(1, sizeof *job);
-    if (job == NULL) {
-        return NULL;
+    if (job == nullptr) {
+        return nullptr;
     }
     job->outer_socket = job->inner_socket = job->timer = job->events = -1;
     cgroup_open(&job->cgroup);
@@ -166,7 +166,7 @@ struct job *job_start(const struct job_options *options, struct job_result *resu
     job_close_file(&setup.inner_socket);
     if (!started) {
         job_free(job);
-        return NULL;
+        return nullptr;
     }
     guard_set_timer(job->timer, job_last_ns(job));
     return job;
@@ -228,7 +228,7 @@ static bool job_hear(const struct job *job, int socket)
     }
     bool died = got == 0 || (errno != EAGAIN && errno != EINTR);
     if (died) {
-        (void)epoll_ctl(job->events, EPOLL_CTL_DEL, socket, NULL);
+        (void)epoll_ctl(job->events, EPOLL_CTL_DEL, socket, nullptr);
     }
     return died;
 }
@@ -361,9 +361,9 @@ bool job_poll(struct job *job, struct job_result *result)
         (void)kill(atomic_load(&job->shared->inner), SIGKILL);
     }
     /* waitpid fails if the outer guard was already reaped, which the agent does for all of its children. */
-    if (waitpid(job->outer, NULL, WNOHANG) == 0) {
+    if (waitpid(job->outer, nullptr, WNOHANG) == 0) {
         (void)kill(job->outer, SIGKILL);
-        (void)waitpid(job->outer, NULL, 0);
+        (void)waitpid(job->outer, nullptr, 0);
     }
     job_judge(job, result);
     job_free(job);

@@ -29,9 +29,9 @@ static void restore_signals(const struct job_heritage *heritage)
     for (int number = 1; number < NSIG; number++) {
         struct sigaction action = {0};
         action.sa_handler = sigismember(&heritage->ignored, number) == 1 ? SIG_IGN : SIG_DFL;
-        (void)sigaction(number, &action, NULL); /* fails for SIGKILL, SIGSTOP and the signals that libc reserves */
+        (void)sigaction(number, &action, nullptr); /* fails for SIGKILL, SIGSTOP and the signals that libc reserves */
     }
-    (void)sigprocmask(SIG_SETMASK, &heritage->blocked, NULL);
+    (void)sigprocmask(SIG_SETMASK, &heritage->blocked, nullptr);
 }
 
 static bool is_inherited(const struct job_heritage *heritage, unsigned file)
@@ -74,29 +74,29 @@ void process_become(const struct guard_setup *setup, pid_t guard)
 {
     die_with(guard);
     cgroup_join(&setup->cgroup);
-    if (setup->options.note_group != NULL && setup->options.note_group(setup->options.held_fd)) {
+    if (setup->options.note_group != nullptr && setup->options.note_group(setup->options.held_fd)) {
         (void)setpgid(0, 0);
     }
     restore_signals(setup->options.heritage);
-    for (int i = 0; setup->options.output_fds != NULL && i < 2; i++) {
+    for (int i = 0; setup->options.output_fds != nullptr && i < 2; i++) {
         (void)dup2(setup->options.output_fds[i], STDOUT_FILENO + i);
     }
     if (setup->options.input_fd > STDERR_FILENO) {
         (void)dup2(setup->options.input_fd, STDIN_FILENO);
     }
     close_others_on_exec(setup->options.heritage);
-    if (setup->options.user != NULL && !setup->options.user->is_caller) {
+    if (setup->options.user != nullptr && !setup->options.user->is_caller) {
         /* An inherited descriptor may refer to a file that only root may open, so another user gets only `kept_fds`. */
         process_close_but(setup->options.kept_fds, setup->options.kept_fd_count);
     }
-    if (setup->options.user != NULL) {
+    if (setup->options.user != nullptr) {
         if (!user_become(setup->options.user)) {
             atomic_store(&setup->shared->exec_error, errno);
             _exit(126);
         }
         die_with(guard); /* a change of user clears the parent-death signal */
     }
-    if (setup->options.directory != NULL && chdir(setup->options.directory) != 0 &&
+    if (setup->options.directory != nullptr && chdir(setup->options.directory) != 0 &&
         (!setup->options.is_directory_optional || chdir("/") != 0)) {
         atomic_store(&setup->shared->directory_error, errno);
         _exit(126);
@@ -162,10 +162,10 @@ static void find_arguments(uintptr_t bounds[2])
     }
     text[got] = 0;
     const char *field = strrchr(text, ')');
-    for (int number = 2; field != NULL && number < ARGUMENTS_END; number++) {
+    for (int number = 2; field != nullptr && number < ARGUMENTS_END; number++) {
         field = strchr(field + 1, ' ');
-        if (field != NULL && number + 1 >= ARGUMENTS_BEGIN) {
-            bounds[number + 1 - ARGUMENTS_BEGIN] = strtoul(field, NULL, 10);
+        if (field != nullptr && number + 1 >= ARGUMENTS_BEGIN) {
+            bounds[number + 1 - ARGUMENTS_BEGIN] = strtoul(field, nullptr, 10);
         }
     }
 }

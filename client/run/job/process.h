@@ -11,7 +11,7 @@
  * gets the signal settings and descriptors in `setup->options.heritage`, except that another user's command gets only
  * the standard streams and `kept_fds`. It has SIGKILL as its parent-death signal, in case that guard dies. On failure,
  * stores errno in `setup->shared` and exits. */
-_Noreturn void process_become(const struct guard_setup *setup, pid_t guard);
+[[noreturn]] void process_become(const struct guard_setup *setup, pid_t guard);
 
 /* Closes all descriptors except the standard streams and those in `kept`. Entries of -1 in `kept` are ignored. */
 void process_close_but(const int *kept, size_t count);

@@ -33,14 +33,14 @@ struct tree_process {
 static bool look_open(struct tree_look *look)
 {
     size_t size = CAPACITY_AT_FIRST * sizeof *look->processes;
-    void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
-    *look = (struct tree_look){.processes = memory == MAP_FAILED ? NULL : memory, .capacity = CAPACITY_AT_FIRST};
-    return look->processes != NULL;
+    void *memory = mmap(nullptr, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    *look = (struct tree_look){.processes = memory == MAP_FAILED ? nullptr : memory, .capacity = CAPACITY_AT_FIRST};
+    return look->processes != nullptr;
 }
 
 static void look_close(struct tree_look *look)
 {
-    if (look->processes != NULL) {
+    if (look->processes != nullptr) {
         (void)munmap(look->processes, look->capacity * sizeof *look->processes);
     }
     *look = (struct tree_look){0};
@@ -92,7 +92,7 @@ static int number_of(const char *name)
  * directory. */
 static bool each_number(int file, int except, void (*each)(void *context, int number), void *context)
 {
-    _Alignas(struct directory_entry) char entries[16384];
+    alignas(struct directory_entry) char entries[16384];
     if (file < 0) {
         return false;
     }
@@ -164,17 +164,17 @@ static struct process_stat stat_of(int directory)
      * parenthesis, so the last ")" ends it. */
     const char *name = strchr(text, '(');
     const char *field = strrchr(text, ')');
-    if (name != NULL && field != NULL && name < field) {
+    if (name != nullptr && field != nullptr && name < field) {
         memcpy(stat.name, name + 1, MIN((size_t)(field - name - 1), sizeof stat.name - 1));
     }
-    field = field != NULL ? strchr(field, ' ') : NULL;
-    for (int number = 3; field != NULL && number <= 20; number++, field = strchr(field + 1, ' ')) {
+    field = field != nullptr ? strchr(field, ' ') : nullptr;
+    for (int number = 3; field != nullptr && number <= 20; number++, field = strchr(field + 1, ' ')) {
         stat.state = number == 3 ? field[1] : stat.state;
-        stat.parent = number == 4 ? strtol(field, NULL, 10) : stat.parent;
-        stat.group = number == 5 ? strtol(field, NULL, 10) : stat.group;
-        stat.session = number == 6 ? strtol(field, NULL, 10) : stat.session;
-        stat.flags = number == 9 ? strtoul(field, NULL, 10) : stat.flags;
-        stat.threads = number == 20 ? strtol(field, NULL, 10) : stat.threads;
+        stat.parent = number == 4 ? strtol(field, nullptr, 10) : stat.parent;
+        stat.group = number == 5 ? strtol(field, nullptr, 10) : stat.group;
+        stat.session = number == 6 ? strtol(field, nullptr, 10) : stat.session;
+        stat.flags = number == 9 ? strtoul(field, nullptr, 10) : stat.flags;
+        stat.threads = number == 20 ? strtol(field, nullptr, 10) : stat.threads;
     }
     return stat;
 }
@@ -262,7 +262,7 @@ static struct tree_process *look_find(const struct tree_look *look, pid_t pid)
             to = middle;
         }
     }
-    return from < look->count && look->processes[from].pid == pid ? &look->processes[from] : NULL;
+    return from < look->count && look->processes[from].pid == pid ? &look->processes[from] : nullptr;
 }
 
 /* Determines whether `process` is a descendant of `root`. The first loop walks up its ancestors to a child of `root`,
@@ -272,11 +272,11 @@ static struct tree_process *look_find(const struct tree_look *look, pid_t pid)
 static void look_place(const struct tree_look *look, pid_t root, struct tree_process *process)
 {
     struct tree_process *at = process;
-    while (at != NULL && !at->placed && at->parent != root) {
+    while (at != nullptr && !at->placed && at->parent != root) {
         at->placed = true;
         at = look_find(look, at->parent);
     }
-    if (at == NULL || (at->placed && !at->below)) {
+    if (at == nullptr || (at->placed && !at->below)) {
         return;
     }
     at->placed = true;
@@ -294,7 +294,7 @@ static bool is_spared(const struct tree *tree, const struct tree_process *proces
         return false;
     }
     const struct tree_process *known = look_find(&tree->before, process->pid);
-    return known == NULL || !known->is_suspended;
+    return known == nullptr || !known->is_suspended;
 }
 
 unsigned tree_count(struct tree *tree, pid_t root)
@@ -350,7 +350,7 @@ static bool process_signal(const struct tree_process *process, int number)
     int error = ESRCH;
     pid_t parent = parent_of(directory);
     if (parent == process->parent || parent == getpid()) {
-        sent = syscall(SYS_pidfd_send_signal, directory, number, NULL, 0) == 0;
+        sent = syscall(SYS_pidfd_send_signal, directory, number, nullptr, 0) == 0;
         if (!sent && errno != EPERM && errno != ESRCH) { /* before Linux 5.1, or a sandbox blocks the system call */
             sent = kill(process->pid, number) == 0;
         }
@@ -385,7 +385,7 @@ static bool tree_suspend(struct tree *tree)
         struct tree_process *process = &tree->now.processes[i];
         if (process->below) {
             const struct tree_process *known = look_find(&tree->before, process->pid);
-            process->is_suspended = known != NULL && known->is_suspended && known->parent == process->parent;
+            process->is_suspended = known != nullptr && known->is_suspended && known->parent == process->parent;
             any = any || !process->is_suspended;
             if (!process->is_suspended) {
                 (void)process_signal(process, SIGSTOP);

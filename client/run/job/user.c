@@ -26,12 +26,12 @@ struct account {
  * or if the lookup failed; errno tells the two apart. */
 static const struct passwd *user_find_account(const char *name, struct account *account)
 {
-    struct passwd *found = NULL;
+    struct passwd *found = nullptr;
     errno = getpwnam_r(name, &account->entry, account->strings, sizeof account->strings, &found);
-    if (found != NULL || name[0] == 0 || name[strspn(name, "0123456789")] != 0) {
+    if (found != nullptr || name[0] == 0 || name[strspn(name, "0123456789")] != 0) {
         return found;
     }
-    unsigned long long id = strtoull(name, NULL, 10);
+    unsigned long long id = strtoull(name, nullptr, 10);
     errno =
         id < UINT32_MAX ? getpwuid_r((uid_t)id, &account->entry, account->strings, sizeof account->strings, &found) : 0;
     return found;
@@ -56,7 +56,7 @@ static bool groups_load(struct user *user)
         room = user->group_count;
         free(user->groups);
         user->groups = calloc((size_t)room, sizeof *user->groups);
-        if (user->groups != NULL && getgrouplist(user->name, user->gid, user->groups, &user->group_count) >= 0) {
+        if (user->groups != nullptr && getgrouplist(user->name, user->gid, user->groups, &user->group_count) >= 0) {
             return true;
         }
     }
@@ -67,10 +67,10 @@ static bool groups_load(struct user *user)
  * so no directory server has to be queried. */
 static bool groups_inherit(struct user *user)
 {
-    int count = getgroups(0, NULL);
+    int count = getgroups(0, nullptr);
     user->group_count = count + 1;
-    user->groups = count >= 0 ? calloc((size_t)user->group_count, sizeof *user->groups) : NULL;
-    if (user->groups == NULL) {
+    user->groups = count >= 0 ? calloc((size_t)user->group_count, sizeof *user->groups) : nullptr;
+    if (user->groups == nullptr) {
         return false;
     }
     user->groups[0] = getegid();
@@ -91,13 +91,13 @@ struct user *user_open(const char *name, char *why, size_t why_size)
 {
     struct account storage;
     const struct passwd *account = user_find_account(name, &storage);
-    if (account == NULL && errno != 0 && errno != ENOENT && errno != ESRCH) {
+    if (account == nullptr && errno != 0 && errno != ENOENT && errno != ESRCH) {
         explain_lookup(name, why, why_size);
-        return NULL;
+        return nullptr;
     }
-    if (account == NULL) {
+    if (account == nullptr) {
         (void)snprintf(why, why_size, "there is no user \"%.60s\" on this host", name);
-        return NULL;
+        return nullptr;
     }
     bool is_caller = account->pw_uid == geteuid();
     if (!is_caller && !may_switch_user()) {
@@ -105,27 +105,27 @@ struct user *user_open(const char *name, char *why, size_t why_size)
                        "not permitted to run commands as \"%.60s\": baton must run as root, with CAP_SETUID, "
                        "CAP_SETGID and CAP_KILL",
                        name);
-        return NULL;
+        return nullptr;
     }
     struct user *user = malloc(sizeof *user);
-    if (user != NULL) {
+    if (user != nullptr) {
         *user = (struct user){.uid = account->pw_uid,
                               .gid = account->pw_gid,
                               .is_caller = is_caller,
                               .name = strdup(account->pw_name),
                               .home = strdup(account->pw_dir)};
     }
-    if (user == NULL || user->name == NULL || user->home == NULL || !(is_caller ? groups_inherit : groups_load)(user)) {
+    if (user == nullptr || user->name == nullptr || user->home == nullptr || !(is_caller ? groups_inherit : groups_load)(user)) {
         explain_lookup(name, why, why_size);
         user_close(user);
-        return NULL;
+        return nullptr;
     }
     return user;
 }
 
 void user_close(struct user *user)
 {
-    if (user != NULL) {
+    if (user != nullptr) {
         free(user->groups);
         free(user->name);
         free(user->home);
@@ -136,13 +136,13 @@ void user_close(struct user *user)
 bool user_has_expired(const struct user *user, char *why, size_t why_size)
 {
     struct spwd entry;
-    struct spwd *found = NULL;
+    struct spwd *found = nullptr;
     char strings[4096];
-    if (user == NULL || getspnam_r(user->name, &entry, strings, sizeof strings, &found) != 0 || found == NULL) {
+    if (user == nullptr || getspnam_r(user->name, &entry, strings, sizeof strings, &found) != 0 || found == nullptr) {
         return false;
     }
     explicit_bzero(strings, sizeof strings); /* the buffer holds the password hash */
-    long today = (long)(time(NULL) / DAY_S);
+    long today = (long)(time(nullptr) / DAY_S);
     bool is_account = entry.sp_expire >= 0 && today >= entry.sp_expire;
     bool is_password =
         entry.sp_lstchg == 0 || (entry.sp_lstchg > 0 && entry.sp_max >= 0 && today - entry.sp_lstchg > entry.sp_max);

@@ -48,15 +48,15 @@ static bool is_cronie(const struct process *daemon)
     char link[PROC_PATH_BYTES];
     char program[PATH_MAX];
     (void)snprintf(link, sizeof link, "/proc/%d/exe", (int)daemon->id); /* only root may read this link */
-    bool is_known = realpath(link, program) != NULL || realpath("/usr/sbin/crond", program) != NULL;
-    return !is_known || strstr(program, "busybox") == NULL;
+    bool is_known = realpath(link, program) != nullptr || realpath("/usr/sbin/crond", program) != nullptr;
+    return !is_known || strstr(program, "busybox") == nullptr;
 }
 
 /* Copies the value of a time zone variable to `name`, without a leading colon. Returns false if the variable is unset
  * or empty. */
 static bool take_value(const char *value, char name[ZONE_NAME_BYTES])
 {
-    if (value == NULL || value[value[0] == ':'] == 0) {
+    if (value == nullptr || value[value[0] == ':'] == 0) {
         return false;
     }
     (void)snprintf(name, ZONE_NAME_BYTES, "%s", value + (value[0] == ':'));
@@ -70,10 +70,10 @@ static bool take_daemon_tz(const struct process *daemon, char name[ZONE_NAME_BYT
     char path[PROC_PATH_BYTES];
     (void)snprintf(path, sizeof path, "/proc/%d/environ", (int)daemon->id);
     FILE *file = fopen(path, "re");
-    if (file == NULL) {
+    if (file == nullptr) {
         return false;
     }
-    char *entry = NULL;
+    char *entry = nullptr;
     size_t size = 0;
     bool is_taken = false;
     while (!is_taken && getdelim(&entry, &size, 0, file) > 0) {
@@ -96,7 +96,7 @@ bool cron_zone_name(char name[ZONE_NAME_BYTES], const char **source, char *why, 
         *source = "the cron daemon's TZ";
         return true;
     }
-    *source = !has_daemon && getenv("TZ") != NULL ? "TZ" : "this host's time zone";
+    *source = !has_daemon && getenv("TZ") != nullptr ? "TZ" : "this host's time zone";
     return zone_host_name(!has_daemon, name, why, why_size);
 }
 

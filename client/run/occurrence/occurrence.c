@@ -23,22 +23,22 @@ static const struct period periods[] = {
 
 static const struct period *period_find(const char *word)
 {
-    for (size_t i = 0; word != NULL && i < sizeof periods / sizeof periods[0]; i++) {
+    for (size_t i = 0; word != nullptr && i < _Countof(periods); i++) {
         if (strcmp(word, periods[i].word) == 0) {
             return &periods[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const char *occurrence_expand(const char *wanted, char text[CLOCK_TEXT_BYTES])
 {
-    if (wanted == NULL || wanted[0] != '@' || strcmp(wanted, BATON_FIRING) == 0) {
+    if (wanted == nullptr || wanted[0] != '@' || strcmp(wanted, BATON_FIRING) == 0) {
         return wanted;
     }
     const struct period *period = period_find(wanted);
-    if (period == NULL) {
-        return NULL;
+    if (period == nullptr) {
+        return nullptr;
     }
     clock_format(clock_wall_ms() / period->ms * period->ms, text);
     return text;
@@ -47,7 +47,7 @@ const char *occurrence_expand(const char *wanted, char text[CLOCK_TEXT_BYTES])
 uint64_t occurrence_period_ms(const char *wanted)
 {
     const struct period *period = period_find(wanted);
-    return period != NULL ? period->ms : 0;
+    return period != nullptr ? period->ms : 0;
 }
 
 uint64_t occurrence_own_run_age_ms(const json_t *problem, const char *holder)
@@ -66,15 +66,15 @@ uint64_t occurrence_own_run_age_ms(const json_t *problem, const char *holder)
 bool occurrence_is_too_coarse(const char *wanted, uint64_t age_ms, char warning[OCCURRENCE_WARNING_BYTES])
 {
     const struct period *period = period_find(wanted);
-    bool is_fixed = wanted != NULL && wanted[0] != '@' && strpbrk(wanted, "0123456789") == NULL;
-    if (period != NULL ? age_ms < period->repeat_ms : !is_fixed || age_ms < CLOCK_HOUR_MS) {
+    bool is_fixed = wanted != nullptr && wanted[0] != '@' && strpbrk(wanted, "0123456789") == nullptr;
+    if (period != nullptr ? age_ms < period->repeat_ms : !is_fixed || age_ms < CLOCK_HOUR_MS) {
         return false;
     }
     (void)snprintf(warning, OCCURRENCE_WARNING_BYTES,
                    "skipped, because this host ran --occurrence %.128s %s ago, and %s%s%s. If this is another firing, "
                    "name the firings with baton run --cron",
                    wanted, DURATION_TEXT(duration_coarse(age_ms)),
-                   period != NULL ? "that allows one run per " : "a fixed name runs only once",
-                   period != NULL ? period->word + 1 : "", period != NULL ? " in UTC" : "");
+                   period != nullptr ? "that allows one run per " : "a fixed name runs only once",
+                   period != nullptr ? period->word + 1 : "", period != nullptr ? " in UTC" : "");
     return true;
 }

@@ -21,7 +21,7 @@ enum { NAME_BYTES = NAME_MAX + 1, SCHEDULE_BYTES = NAME_BYTES - sizeof SUFFIX, D
 static void close_keeping_errno(DIR *directory)
 {
     int error = errno;
-    if (directory != NULL) {
+    if (directory != nullptr) {
         (void)closedir(directory);
     }
     errno = error;
@@ -33,8 +33,8 @@ static DIR *enter(int parent, const char *name, bool creates)
         (void)mkdirat(parent, name, 0700);
     }
     int fd = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
-    DIR *directory = fd >= 0 ? fdopendir(fd) : NULL;
-    if (directory == NULL && fd >= 0) {
+    DIR *directory = fd >= 0 ? fdopendir(fd) : nullptr;
+    if (directory == nullptr && fd >= 0) {
         (void)close(fd);
     }
     return directory;
@@ -52,7 +52,7 @@ static DIR *enter_schedule(const char *state_directory, const char *schedule, bo
     char name[NAME_BYTES];
     (void)snprintf(name, sizeof name, "%.*s" SUFFIX, (int)SCHEDULE_BYTES, schedule);
     DIR *archive = enter_archive(state_directory, creates);
-    DIR *directory = archive != NULL ? enter(dirfd(archive), name, creates) : NULL;
+    DIR *directory = archive != nullptr ? enter(dirfd(archive), name, creates) : nullptr;
     close_keeping_errno(archive);
     return directory;
 }
@@ -61,14 +61,14 @@ static DIR *enter_schedule(const char *state_directory, const char *schedule, bo
  * `schedule`. Returns NULL if there are no more. */
 static const char *next_schedule(DIR *archive, char schedule[BATON_NAME_MAX + 1])
 {
-    for (const struct dirent *entry; (entry = readdir(archive)) != NULL;) {
+    for (const struct dirent *entry; (entry = readdir(archive)) != nullptr;) {
         const char *suffix = strrchr(entry->d_name, '.');
-        if (suffix != NULL && strcmp(suffix, SUFFIX) == 0) {
+        if (suffix != nullptr && strcmp(suffix, SUFFIX) == 0) {
             (void)snprintf(schedule, BATON_NAME_MAX + 1, "%.*s", (int)(suffix - entry->d_name), entry->d_name);
             return entry->d_name;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static const char *name_of(const struct archive_run *run, char name[NAME_BYTES])
@@ -82,7 +82,7 @@ static const char *name_of(const struct archive_run *run, char name[NAME_BYTES])
  * false if there are no more. */
 static bool next_run(DIR *directory, struct archive_run *run)
 {
-    for (const struct dirent *entry; (entry = readdir(directory)) != NULL;) {
+    for (const struct dirent *entry; (entry = readdir(directory)) != nullptr;) {
         char name[NAME_BYTES];
         char *end;
         run->number = strtoull(entry->d_name, &end, 10);
@@ -111,7 +111,7 @@ static void delete_runs(DIR *directory, uint64_t last_number)
 int archive_begin(const char *state_directory, const struct archive_run *run, uint64_t keep)
 {
     DIR *directory = enter_schedule(state_directory, run->schedule, true);
-    if (directory == NULL) {
+    if (directory == nullptr) {
         return -1;
     }
     struct archive_run own = *run;
@@ -157,12 +157,12 @@ void archive_sweep(const char *state_directory,
 {
     DIR *archive = enter_archive(state_directory, false);
     char schedule[BATON_NAME_MAX + 1];
-    for (const char *name; archive != NULL && (name = next_schedule(archive, schedule)) != NULL;) {
+    for (const char *name; archive != nullptr && (name = next_schedule(archive, schedule)) != nullptr;) {
         struct stat status;
         enum archive_retention retention = retention_of(context, schedule);
-        DIR *directory = retention == ARCHIVE_KEEP ? NULL : enter(dirfd(archive), name, false);
-        if (directory != NULL && fstat(dirfd(directory), &status) == 0 &&
-            (retention == ARCHIVE_DELETE || time(NULL) - status.st_mtime > (time_t)ARCHIVE_ORPHAN_DAYS * DAY_S)) {
+        DIR *directory = retention == ARCHIVE_KEEP ? nullptr : enter(dirfd(archive), name, false);
+        if (directory != nullptr && fstat(dirfd(directory), &status) == 0 &&
+            (retention == ARCHIVE_DELETE || time(nullptr) - status.st_mtime > (time_t)ARCHIVE_ORPHAN_DAYS * DAY_S)) {
             delete_runs(directory, UINT64_MAX);
             (void)unlinkat(dirfd(archive), name, AT_REMOVEDIR);
         }
@@ -177,15 +177,15 @@ bool archive_visit(const char *state_directory, const char *job,
                    void (*visit)(void *context, const struct archive_run *run), void *context)
 {
     DIR *archive = enter_archive(state_directory, false);
-    if (archive == NULL) {
+    if (archive == nullptr) {
         return errno == ENOENT;
     }
     struct archive_run run;
     size_t len = strnlen(job, SCHEDULE_BYTES);
-    for (const char *name; (name = next_schedule(archive, run.schedule)) != NULL;) {
+    for (const char *name; (name = next_schedule(archive, run.schedule)) != nullptr;) {
         bool is_of_job = strncmp(run.schedule, job, len) == 0 && (run.schedule[len] == 0 || run.schedule[len] == '@');
-        DIR *directory = is_of_job ? enter(dirfd(archive), name, false) : NULL;
-        while (directory != NULL && next_run(directory, &run)) {
+        DIR *directory = is_of_job ? enter(dirfd(archive), name, false) : nullptr;
+        while (directory != nullptr && next_run(directory, &run)) {
             visit(context, &run);
         }
         close_keeping_errno(directory);
@@ -198,7 +198,7 @@ int archive_open(const char *state_directory, const struct archive_run *run)
 {
     char name[NAME_BYTES];
     DIR *directory = enter_schedule(state_directory, run->schedule, false);
-    int fd = directory != NULL
+    int fd = directory != nullptr
                  ? openat(dirfd(directory), name_of(run, name), O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
                  : -1;
     close_keeping_errno(directory);

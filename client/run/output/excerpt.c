@@ -47,7 +47,7 @@ static bool is_shell_name(const char *name, size_t len)
 /* Returns whether the name contains one of the NULL-terminated `words`, ignoring case. */
 static bool name_contains(const char *name, size_t len, const char *const *words)
 {
-    for (; *words != NULL; words++) {
+    for (; *words != nullptr; words++) {
         for (size_t at = 0; at + strlen(*words) <= len; at++) {
             if (strncasecmp(name + at, *words, strlen(*words)) == 0) {
                 return true;
@@ -59,7 +59,7 @@ static bool name_contains(const char *name, size_t len, const char *const *words
 
 static bool is_secret_name(const char *name, size_t len)
 {
-    static const char *const words[] = {"PASS", "PWD", "SECRET", "TOKEN", "KEY", NULL};
+    static const char *const words[] = {"PASS", "PWD", "SECRET", "TOKEN", "KEY", nullptr};
     return name_contains(name, len, words);
 }
 
@@ -74,7 +74,7 @@ static bool name_suggests_secret(const char *variable)
         "SEED",     "HASH",      "HMAC",   "JWT",      "BEARER", "COOKIE", "CERT",    "SIGN", "NONCE",
         "CIPHER",   "LICEN",     "ACCESS", "LOGIN",    "UNLOCK", "VAULT",  "WEBHOOK", "DSN",  "OTP",
         "PINCODE",  "COMMUNITY", "PIN_",   "PIN=",     "_CODE=", "_SIG=",  "_PAT=",   "_SK=", "MDP",
-        "KENNWORT", "SENHA",     "CLAVE",  "CONTRASE", NULL};
+        "KENNWORT", "SENHA",     "CLAVE",  "CONTRASE", nullptr};
     size_t len = strcspn(variable, "=");
     return is_secret_name(variable, len) || name_contains(variable, len + 1, words);
 }
@@ -82,7 +82,7 @@ static bool name_suggests_secret(const char *variable)
 bool excerpt_is_plain_setting(const char *variable)
 {
     const char *equals = strchr(variable, '=');
-    if (equals == NULL) {
+    if (equals == nullptr) {
         return false;
     }
     size_t letters = strspn(equals + 1, "abcdefghijklmnopqrstuvwxyz");
@@ -91,7 +91,7 @@ bool excerpt_is_plain_setting(const char *variable)
 
 static void mark_text(struct source *source, const char *text, size_t len)
 {
-    for (const char *at = source->bytes; len >= EXCERPT_SECRET_BYTES_MIN && (at = find(source, at, text, len)) != NULL;
+    for (const char *at = source->bytes; len >= EXCERPT_SECRET_BYTES_MIN && (at = find(source, at, text, len)) != nullptr;
          at += len) {
         mark(source, at, at + len);
     }
@@ -103,7 +103,7 @@ static void mark_text(struct source *source, const char *text, size_t len)
 static void mark_remains(struct source *source, const char *text, size_t len)
 {
     for (const char *at = source->bytes;
-         len > EXCERPT_SECRET_BYTES_MIN && (at = find(source, at, text, EXCERPT_SECRET_BYTES_MIN)) != NULL; at++) {
+         len > EXCERPT_SECRET_BYTES_MIN && (at = find(source, at, text, EXCERPT_SECRET_BYTES_MIN)) != nullptr; at++) {
         size_t offset = (size_t)(at - source->bytes);
         size_t remains = 0;
         for (size_t i = EXCERPT_SECRET_BYTES_MIN - 1; i < len && at[i] == text[i]; i++) {
@@ -127,10 +127,10 @@ static void mark_value(struct source *source, const char *value)
 
 static void mark_variables(struct source *source, char *const *variables)
 {
-    for (; *variables != NULL; variables++) {
+    for (; *variables != nullptr; variables++) {
         const char *equals = strchr(*variables, '=');
-        size_t len = equals != NULL ? (size_t)(equals - *variables) : 0;
-        if (equals != NULL && is_secret_name(*variables, len) && !is_shell_name(*variables, len)) {
+        size_t len = equals != nullptr ? (size_t)(equals - *variables) : 0;
+        if (equals != nullptr && is_secret_name(*variables, len) && !is_shell_name(*variables, len)) {
             mark_value(source, equals + 1);
         }
     }
@@ -176,7 +176,7 @@ static void mark_if_secret(struct source *source, const char *name, size_t len, 
 /* Marks the secret values in NAME=value and NAME = value. */
 static void mark_assignments(struct source *source)
 {
-    for (const char *at = source->bytes; (at = find(source, at, "=", 1)) != NULL;) {
+    for (const char *at = source->bytes; (at = find(source, at, "=", 1)) != nullptr;) {
         bool is_spaced = at > source->bytes && at[-1] == ' ' && at[1] == ' ';
         const char *end = is_spaced ? at - 1 : at;
         const char *name = find_name_before(source, end);
@@ -194,7 +194,7 @@ static bool ends_with(const char *name, const char *end, const char *word)
  * PKey::Error, is exempt, because the text after its colon is the cause of the error. */
 static void mark_fields(struct source *source)
 {
-    for (const char *at = source->bytes; (at = find(source, at, ":", 1)) != NULL;) {
+    for (const char *at = source->bytes; (at = find(source, at, ":", 1)) != nullptr;) {
         const char *end = at++;
         while (end > source->bytes && end[-1] == ' ') {
             end--;
@@ -225,26 +225,26 @@ static void mark_bearers(struct source *source)
  * But if only digits stand between the colon and a /, they are taken for a port. */
 static void mark_url(struct source *source, const char *at)
 {
-    const char *password = NULL;
-    const char *end = NULL;
+    const char *password = nullptr;
+    const char *end = nullptr;
     for (; *at != 0 && !isspace((unsigned char)*at) && strncmp(at, "://", 3) != 0; at++) {
-        if (*at == ':' && password == NULL) {
+        if (*at == ':' && password == nullptr) {
             password = at + 1;
-        } else if (*at == '@' && password != NULL) {
+        } else if (*at == '@' && password != nullptr) {
             end = at;
-        } else if (*at == '/' && (password == NULL || end != NULL ||
+        } else if (*at == '/' && (password == nullptr || end != nullptr ||
                                   (at > password && password + strspn(password, "0123456789") == at))) {
             break;
         }
     }
-    if (end != NULL) {
+    if (end != nullptr) {
         mark(source, password, end);
     }
 }
 
 static void mark_urls(struct source *source)
 {
-    for (const char *at = source->bytes; (at = find(source, at, "://", 3)) != NULL;) {
+    for (const char *at = source->bytes; (at = find(source, at, "://", 3)) != nullptr;) {
         at += 3;
         mark_url(source, at);
     }
@@ -263,13 +263,13 @@ static bool is_dsn_address(const char *at)
 /* Marks the password in MySQL's user:password@tcp(host)/database. It may hold any character but white space. */
 static void mark_dsns(struct source *source)
 {
-    const char *password = NULL;
+    const char *password = nullptr;
     for (const char *at = source->bytes; at < source->bytes + source->len; at++) {
         if (isspace((unsigned char)*at)) {
-            password = NULL;
-        } else if (*at == ':' && password == NULL) {
+            password = nullptr;
+        } else if (*at == ':' && password == nullptr) {
             password = at + 1;
-        } else if (*at == '@' && password != NULL && is_dsn_address(at + 1)) {
+        } else if (*at == '@' && password != nullptr && is_dsn_address(at + 1)) {
             mark(source, password, at);
         }
     }
@@ -281,7 +281,7 @@ static void mark_dsns(struct source *source)
 static void mark_cut_line(struct source *source)
 {
     const char *newline = memchr(source->bytes, '\n', source->len / 2);
-    mark(source, source->bytes, newline != NULL ? newline : source->bytes + source->len / 2);
+    mark(source, source->bytes, newline != nullptr ? newline : source->bytes + source->len / 2);
 }
 
 /* ---- rendering the excerpt ---- */
@@ -319,7 +319,7 @@ static const char *find_last_lines(const char *text, size_t len, size_t room)
     if (len > room) {
         begin = text + len - room;
         const char *boundary = strchr(begin - 1, '\n');
-        begin = boundary != NULL && boundary <= begin + room / 2 ? boundary : begin;
+        begin = boundary != nullptr && boundary <= begin + room / 2 ? boundary : begin;
     }
     while (*begin == '\n' || ((unsigned char)*begin & 0xc0) == 0x80) {
         begin++;
@@ -333,7 +333,7 @@ void excerpt_render_screen(const struct screen *screen, char *const *variables, 
         .screen = screen, .bytes = calloc(SCREEN_BYTES + 1, 1), .is_secret = calloc(SCREEN_BYTES + 1, sizeof(bool))};
     char *whole = malloc(4 * SCREEN_BYTES + TEXT_CHARACTER_BYTES); /* a byte expands to at most 4, as in "\x00" */
     text[0] = 0;
-    if (source.bytes != NULL && source.is_secret != NULL && whole != NULL) {
+    if (source.bytes != nullptr && source.is_secret != nullptr && whole != nullptr) {
         source.len = screen_copy_text(screen, source.bytes);
         mark_variables(&source, variables);
         mark_assignments(&source);
@@ -356,7 +356,7 @@ void excerpt_render(const char *output, size_t len, char *const *variables, char
 {
     struct screen *screen = calloc(1, sizeof *screen);
     text[0] = 0;
-    if (screen != NULL) {
+    if (screen != nullptr) {
         screen_write(screen, output, len);
         excerpt_render_screen(screen, variables, text, size);
     }
@@ -365,9 +365,9 @@ void excerpt_render(const char *output, size_t len, char *const *variables, char
 
 const char *excerpt_for_log(const struct screen *screen, char text[EXCERPT_LOG_BYTES])
 {
-    static char *const no_variables[] = {NULL};
+    static char *const no_variables[] = {nullptr};
     text[0] = 0;
-    if (screen != NULL) {
+    if (screen != nullptr) {
         excerpt_render_screen(screen, no_variables, text, EXCERPT_LOG_BYTES);
     }
     return text;

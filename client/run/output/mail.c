@@ -17,7 +17,7 @@ enum { BODY_BYTES = 8 << 20, SUBJECT_BYTES = 900, SEND_PATIENCE_S = 300, EXIT_PA
 static const char *get_variable(const struct mail *mail, const char *prefix, const char *fallback)
 {
     size_t len = strlen(prefix);
-    for (char *const *at = mail->environment; *at != NULL; at++) {
+    for (char *const *at = mail->environment; *at != nullptr; at++) {
         if (strncmp(*at, prefix, len) == 0 && (*at)[len] != 0) {
             return *at + len;
         }
@@ -60,16 +60,16 @@ void mail_append(struct mail *mail, const char *bytes, size_t len)
 
 /* The option -odi makes sendmail deliver the mail before it exits, since the container or systemd unit may end right
  * afterwards. */
-static _Noreturn void exec_sendmail(const struct mail *mail, const struct user *user)
+[[noreturn]] static void exec_sendmail(const struct mail *mail, const struct user *user)
 {
-    const char *from = get_variable(mail, "MAILFROM=", NULL);
+    const char *from = get_variable(mail, "MAILFROM=", nullptr);
     const char *arguments[] = {
-        mail->program, "-FCronDaemon", "-i", "-odi", "-oem", "-t", from != NULL ? "-f" : NULL, from, NULL};
+        mail->program, "-FCronDaemon", "-i", "-odi", "-oem", "-t", from != nullptr ? "-f" : nullptr, from, nullptr};
     sigset_t none;
     (void)sigemptyset(&none);
-    (void)sigprocmask(SIG_SETMASK, &none, NULL);
+    (void)sigprocmask(SIG_SETMASK, &none, nullptr);
     if (setsid() > 0 && lseek(mail->fd, 0, SEEK_SET) == 0 && dup2(mail->fd, STDIN_FILENO) == STDIN_FILENO &&
-        (user == NULL || user_become(user))) {
+        (user == nullptr || user_become(user))) {
         (void)execve(mail->program, (char *const *)arguments, mail->environment);
     }
     _exit(1);
@@ -99,11 +99,11 @@ static void count_sender(void *count, int pid)
     struct stat other;
     (void)snprintf(path, sizeof path, "/proc/%d/comm", pid);
     FILE *file = fopen(path, "re");
-    if (file == NULL) {
+    if (file == nullptr) {
         return;
     }
     (void)snprintf(path, sizeof path, "/proc/%d/fd/2", pid);
-    *(int *)count += fgets(name, sizeof name, file) != NULL && strcmp(name, MAIL_SENDER_NAME "\n") == 0 &&
+    *(int *)count += fgets(name, sizeof name, file) != nullptr && strcmp(name, MAIL_SENDER_NAME "\n") == 0 &&
                      stat(path, &other) == 0 && fstat(STDERR_FILENO, &own) == 0 && own.st_dev == other.st_dev &&
                      own.st_ino == other.st_ino;
     (void)fclose(file);
@@ -119,7 +119,7 @@ bool mail_await_senders(void)
     for (int waited_ms = 0;; waited_ms += RECHECK_MS) {
         int count = 0;
         (void)tree_each_process(count_sender, &count);
-        if (count == 0 || waited_ms >= EXIT_PATIENCE_MS || sigtimedwait(&stops, NULL, &delay) > 0) {
+        if (count == 0 || waited_ms >= EXIT_PATIENCE_MS || sigtimedwait(&stops, nullptr, &delay) > 0) {
             return count == 0;
         }
     }

@@ -40,8 +40,8 @@ static void close_command_ends(struct relay *relay)
 
 static void *map(size_t size, int flags)
 {
-    void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE, flags | MAP_ANONYMOUS, -1, 0);
-    return memory == MAP_FAILED ? NULL : memory;
+    void *memory = mmap(nullptr, size, PROT_READ | PROT_WRITE, flags | MAP_ANONYMOUS, -1, 0);
+    return memory == MAP_FAILED ? nullptr : memory;
 }
 
 /* Returns whether stdout and stderr are the same file, as after 2>&1. One pipe can then serve both streams, which keeps
@@ -63,7 +63,7 @@ static bool open_pipe(struct relay *relay, struct relay_setup *setup, unsigned i
     setup->pipes[index] = ends[0];
     relay->fds[index] = ends[1];
     const struct user *user = setup->options.user;
-    if (user != NULL && !user->is_caller) {
+    if (user != nullptr && !user->is_caller) {
         (void)!fchown(ends[1], user->uid, user->gid);
     }
     struct epoll_event event = {.events = EPOLLIN | EPOLLET, .data.u32 = index};
@@ -75,7 +75,7 @@ static bool open_pipe(struct relay *relay, struct relay_setup *setup, unsigned i
 static bool prepare(struct relay *relay, struct relay_setup *setup)
 {
     int ends[2];
-    if ((setup->buffers = map(2 * (size_t)RELAY_BUFFER_BYTES, MAP_PRIVATE)) == NULL ||
+    if ((setup->buffers = map(2 * (size_t)RELAY_BUFFER_BYTES, MAP_PRIVATE)) == nullptr ||
         (setup->events = epoll_create1(EPOLL_CLOEXEC)) < 0 ||
         socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
         return false;
@@ -100,7 +100,7 @@ static pid_t start(const struct relay_setup *setup)
     if (pid == 0) {
         relay_process_run(setup);
     }
-    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
+    (void)pthread_sigmask(SIG_SETMASK, &before, nullptr);
     return pid;
 }
 
@@ -108,13 +108,13 @@ bool relay_open(struct relay *relay, const struct relay_options *options)
 {
     *relay = (struct relay){.shared = map(sizeof *relay->shared, MAP_SHARED), .fds = {-1, -1}, .channel = -1};
     struct relay_setup setup = {*options, relay->shared, getpid(), .pipes = {-1, -1}, .channel = -1, .events = -1};
-    bool is_open = relay->shared != NULL && prepare(relay, &setup) && (relay->pid = start(&setup)) > 0;
+    bool is_open = relay->shared != nullptr && prepare(relay, &setup) && (relay->pid = start(&setup)) > 0;
     int error = errno;
     close_file(&setup.pipes[0]);
     close_file(&setup.pipes[1]);
     close_file(&setup.channel);
     close_file(&setup.events);
-    if (setup.buffers != NULL) {
+    if (setup.buffers != nullptr) {
         (void)munmap(setup.buffers, 2 * (size_t)RELAY_BUFFER_BYTES);
     }
     if (!is_open) {
@@ -135,7 +135,7 @@ static bool await_answer(struct relay *relay, int timeout_ms)
         return false;
     }
     if (recv(relay->channel, &answer, 1, 0) != 1) {
-        (void)waitpid(relay->pid, NULL, 0);
+        (void)waitpid(relay->pid, nullptr, 0);
     }
     relay->is_flushed = answer != RELAY_HAS_TAIL;
     return true;
@@ -143,14 +143,14 @@ static bool await_answer(struct relay *relay, int timeout_ms)
 
 void relay_note_success(struct relay *relay)
 {
-    if (relay->shared != NULL) {
+    if (relay->shared != nullptr) {
         atomic_store(&relay->shared->has_succeeded, true);
     }
 }
 
 void relay_finish(struct relay *relay)
 {
-    if (relay->shared == NULL) {
+    if (relay->shared == nullptr) {
         return;
     }
     close_command_ends(relay);
@@ -163,19 +163,19 @@ void relay_finish(struct relay *relay)
 
 void relay_flush(struct relay *relay, int patience_ms)
 {
-    while (relay->shared != NULL && !relay->is_flushed && await_answer(relay, patience_ms)) {
+    while (relay->shared != nullptr && !relay->is_flushed && await_answer(relay, patience_ms)) {
     }
 }
 
 struct relay_output *relay_copy_output(const struct relay *relay)
 {
-    if (relay->shared == NULL) {
-        return NULL;
+    if (relay->shared == nullptr) {
+        return nullptr;
     }
     size_t end = atomic_load(&relay->shared->tail_end);
     size_t older = atomic_load(&relay->shared->is_tail_full) ? RELAY_TAIL_BYTES - end : 0;
-    struct relay_output *output = older + end > 0 ? malloc(sizeof *output) : NULL;
-    if (output != NULL) {
+    struct relay_output *output = older + end > 0 ? malloc(sizeof *output) : nullptr;
+    if (output != nullptr) {
         output->len = older + end;
         memcpy(output->tail, relay->shared->tail + end, older);
         memcpy(output->tail + older, relay->shared->tail, end);
@@ -186,7 +186,7 @@ struct relay_output *relay_copy_output(const struct relay *relay)
 
 void relay_close(struct relay *relay)
 {
-    if (relay->shared != NULL) {
+    if (relay->shared != nullptr) {
         atomic_store(&relay->shared->is_finishing, true);
         close_command_ends(relay);
         close_file(&relay->channel);

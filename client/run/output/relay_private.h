@@ -41,6 +41,6 @@ enum {
 };
 
 /* The main function of the relay process. Call it right after the fork, with all signals blocked. */
-_Noreturn void relay_process_run(const struct relay_setup *setup);
+[[noreturn]] void relay_process_run(const struct relay_setup *setup);
 
 #endif

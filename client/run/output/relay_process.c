@@ -166,7 +166,7 @@ static void screen_add(struct process *process, const struct stream *stream, siz
 static size_t find_complete(const struct stream *stream)
 {
     const char *newline = memrchr(stream->bytes + stream->complete, '\n', stream->len - stream->complete);
-    size_t end = newline != NULL ? (size_t)(newline + 1 - stream->bytes) : stream->complete;
+    size_t end = newline != nullptr ? (size_t)(newline + 1 - stream->bytes) : stream->complete;
     if (stream->len - end > RELAY_LINE_BYTES) {
         end = stream->len - 1;
         while (end > stream->len - 4 && ((unsigned char)stream->bytes[end] & 0xc0) == 0x80) {
@@ -195,7 +195,7 @@ static bool read_round(struct process *process, bool is_last)
             screen_add(process, stream, end);
             tail_add(process->setup->shared, stream->bytes + stream->complete, end - stream->complete);
         }
-        if (process->setup->options.mail != NULL) {
+        if (process->setup->options.mail != nullptr) {
             mail_append(process->setup->options.mail, stream->bytes + stream->complete, end - stream->complete);
         }
         if (process->setup->options.archive > 0) {
@@ -252,7 +252,7 @@ static void label_line(struct process *process, const struct stream *stream, str
     do {
         at += log_line_add_bytes(record, "msg", line + at, len - at, LABEL_BYTES);
         log_line_add(record, "schedule", process->schedule);
-        log_line_add(record, "occurrence", process->occurrence[0] != 0 ? process->occurrence : NULL);
+        log_line_add(record, "occurrence", process->occurrence[0] != 0 ? process->occurrence : nullptr);
         log_line_add(record, "source", process->setup->options.source);
         log_line_add(record, "stream", stream->name);
         if (at < len || goes_on) {
@@ -275,10 +275,10 @@ static void write_labelled(struct process *process, struct stream *stream)
     while (stream->written < stream->complete) {
         const char *line = stream->bytes + stream->written;
         const char *newline = memchr(line, '\n', stream->complete - stream->written);
-        size_t len = newline != NULL ? (size_t)(newline - line) : stream->complete - stream->written;
-        stream->written += newline != NULL ? len + 1 : len;
-        len -= newline != NULL && len > 0 && line[len - 1] == '\r' ? 1 : 0;
-        label_line(process, stream, &record, line, len, newline == NULL && stream->written < stream->len);
+        size_t len = newline != nullptr ? (size_t)(newline - line) : stream->complete - stream->written;
+        stream->written += newline != nullptr ? len + 1 : len;
+        len -= newline != nullptr && len > 0 && line[len - 1] == '\r' ? 1 : 0;
+        label_line(process, stream, &record, line, len, newline == nullptr && stream->written < stream->len);
     }
     write_batch(process);
 }
@@ -297,7 +297,7 @@ static void write_raw(struct process *process, struct stream *stream)
 static void pass_on_end(const struct process *process, struct stream *stream)
 {
     const struct relay_options *options = &process->setup->options;
-    if (stream->pipe < 0 && stream->destination >= 0 && !options->is_labelled && options->mail == NULL) {
+    if (stream->pipe < 0 && stream->destination >= 0 && !options->is_labelled && options->mail == nullptr) {
         (void)close(stream->destination);
         stream->destination = -1;
     }
@@ -336,21 +336,21 @@ static void settle(const struct relay_setup *setup)
                         setup->pipes[1],
                         setup->channel,
                         setup->events,
-                        setup->options.mail != NULL ? setup->options.mail->fd : -1,
+                        setup->options.mail != nullptr ? setup->options.mail->fd : -1,
                         setup->options.archive > 0 ? setup->options.archive : -1};
     sigset_t handled;
     (void)setsid();
     (void)!chdir("/");
     (void)close(STDIN_FILENO);
-    process_close_but(kept, sizeof kept / sizeof kept[0]);
+    process_close_but(kept, _Countof(kept));
     process_rename("baton-output");
     (void)sigemptyset(&handled);
     (void)sigaddset(&handled, RELAY_SIGNAL);
     (void)sigaddset(&handled, SIGALRM);
     const struct sigaction interrupting = {.sa_handler = handle_signal};
-    (void)sigaction(RELAY_SIGNAL, &interrupting, NULL);
-    (void)sigaction(SIGALRM, &interrupting, NULL);
-    (void)sigprocmask(SIG_UNBLOCK, &handled, NULL);
+    (void)sigaction(RELAY_SIGNAL, &interrupting, nullptr);
+    (void)sigaction(SIGALRM, &interrupting, nullptr);
+    (void)sigprocmask(SIG_UNBLOCK, &handled, nullptr);
     (void)prctl(PR_SET_PDEATHSIG, RELAY_SIGNAL);
 }
 
@@ -380,7 +380,7 @@ static void send_mail(struct process *process)
 static void finish_mail(struct process *process)
 {
     struct mail *mail = process->setup->options.mail;
-    if (mail == NULL || mail->fd < 0) {
+    if (mail == nullptr || mail->fd < 0) {
         return;
     }
     if (mail->body_len > 0 && !(mail->is_for_failure && atomic_load(&process->setup->shared->has_succeeded))) {
@@ -412,7 +412,7 @@ void relay_process_run(const struct relay_setup *setup)
     /* Copy these strings now. They may point into the process's arguments, which `process_rename` overwrites. */
     (void)snprintf(process.schedule, sizeof process.schedule, "%s", options->schedule);
     (void)snprintf(process.occurrence, sizeof process.occurrence, "%s",
-                   options->occurrence != NULL ? options->occurrence : "");
+                   options->occurrence != nullptr ? options->occurrence : "");
     struct stat file;
     process.archived = options->archive > 0 && fstat(options->archive, &file) == 0 ? (size_t)file.st_size : 0;
     settle(setup);

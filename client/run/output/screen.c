@@ -163,7 +163,7 @@ static size_t find_next(const char *bytes, size_t len, size_t start, char byte, 
         return found;
     }
     const char *next = memchr(bytes + start, byte, len - start);
-    return next != NULL ? (size_t)(next - bytes) : len;
+    return next != nullptr ? (size_t)(next - bytes) : len;
 }
 
 /* Plain text that is appended to the screen is copied in bulk rather than byte by byte, because a job may print

@@ -22,10 +22,10 @@ enum { ADOPT_TRIES = 20, ADOPT_DELAY_NS = 50000000 };
 void record_read_boot_id(char id[BOOT_ID_BYTES])
 {
     FILE *file = fopen("/proc/sys/kernel/random/boot_id", "re");
-    if (file == NULL || fscanf(file, "%39s", id) != 1) {
+    if (file == nullptr || fscanf(file, "%39s", id) != 1) {
         memcpy(id, "-", sizeof "-");
     }
-    if (file != NULL) {
+    if (file != nullptr) {
         (void)fclose(file);
     }
 }
@@ -35,7 +35,7 @@ void record_open(struct record *record, const char *directory, const struct reco
 {
     char boot_id[BOOT_ID_BYTES];
     record->fd = -1;
-    if (directory == NULL || snprintf(record->path, PATH_MAX, "%s/%" PRIu64, directory, lock->token) >= PATH_MAX) {
+    if (directory == nullptr || snprintf(record->path, PATH_MAX, "%s/%" PRIu64, directory, lock->token) >= PATH_MAX) {
         return;
     }
     record_read_boot_id(boot_id);
@@ -73,7 +73,7 @@ bool record_adopt(struct record *record, const char *directory, uint64_t token)
         if (flock(record->fd, LOCK_EX | LOCK_NB) == 0) {
             return true;
         }
-        (void)nanosleep(&(struct timespec){.tv_nsec = ADOPT_DELAY_NS}, NULL);
+        (void)nanosleep(&(struct timespec){.tv_nsec = ADOPT_DELAY_NS}, nullptr);
     }
     record_leave(record);
     return false;
@@ -84,8 +84,8 @@ bool record_adopt(struct record *record, const char *directory, uint64_t token)
 /* The note starts with a newline, which separates it from an earlier note that was written only in part. */
 bool record_append(struct record *record, json_t *note)
 {
-    char *line = record->fd >= 0 ? json_dumps(note, JSON_COMPACT) : NULL;
-    bool is_written = line != NULL && dprintf(record->fd, "\n%s\n", line) > 0;
+    char *line = record->fd >= 0 ? json_dumps(note, JSON_COMPACT) : nullptr;
+    bool is_written = line != nullptr && dprintf(record->fd, "\n%s\n", line) > 0;
     free(line);
     json_decref(note);
     return is_written;
@@ -142,14 +142,14 @@ static void read_content(FILE *file, struct record_content *content)
                end) != 6) {
         return;
     }
-    lock->token = strtoull(token, NULL, 10);
-    content->group = (pid_t)strtol(group, NULL, 10);
+    lock->token = strtoull(token, nullptr, 10);
+    content->group = (pid_t)strtol(group, nullptr, 10);
     record_read_boot_id(boot_id);
     content->has_rebooted = boot_id[0] != '-' && recorded_boot_id[0] != '-' && strcmp(boot_id, recorded_boot_id) != 0;
     content->notes = json_object();
-    char *line = NULL;
+    char *line = nullptr;
     for (size_t size = 0; getline(&line, &size, file) > 0;) {
-        (void)json_object_update_new(content->notes, json_loads(line, 0, NULL));
+        (void)json_object_update_new(content->notes, json_loads(line, 0, nullptr));
     }
     free(line);
 }
@@ -158,7 +158,7 @@ void record_read(const char *path, struct record_content *content)
 {
     *content = (struct record_content){0};
     FILE *file = fopen(path, "re");
-    if (file != NULL) {
+    if (file != nullptr) {
         read_content(file, content);
         (void)fclose(file);
     }
@@ -182,10 +182,10 @@ bool record_has_other_order(const struct record *record)
     record_read(record->path, &own);
     json_decref(own.notes);
     DIR *entries = opendir(directory_of(record, directory));
-    if (entries == NULL) {
+    if (entries == nullptr) {
         return false;
     }
-    for (const struct dirent *entry; !is_found && (entry = readdir(entries)) != NULL;) {
+    for (const struct dirent *entry; !is_found && (entry = readdir(entries)) != nullptr;) {
         char path[PATH_MAX + NAME_MAX + 1];
         struct record_content other;
         (void)snprintf(path, sizeof path, "%s/%s", directory, entry->d_name);
@@ -230,16 +230,16 @@ struct search {
 static bool has_entry(pid_t pid, const char *name, const char *text, bool is_part)
 {
     char path[48];
-    char *entry = NULL;
+    char *entry = nullptr;
     size_t size = 0;
     bool is_found = false;
     (void)snprintf(path, sizeof path, "/proc/%d/%s", (int)pid, name);
     FILE *file = fopen(path, "re");
-    if (file == NULL) {
+    if (file == nullptr) {
         return false;
     }
     while (!is_found && getdelim(&entry, &size, 0, file) > 0) {
-        is_found = is_part ? strstr(entry, text) != NULL : strcmp(entry, text) == 0;
+        is_found = is_part ? strstr(entry, text) != nullptr : strcmp(entry, text) == 0;
     }
     free(entry);
     (void)fclose(file);
@@ -279,13 +279,13 @@ enum record_state record_inspect(const char *path, struct record_content *conten
 {
     *content = (struct record_content){0};
     FILE *file = fopen(path, "r+e");
-    if (file == NULL) {
+    if (file == nullptr) {
         return errno == ENOENT ? RECORD_NONE : RECORD_ALIVE;
     }
     bool is_free = flock(fileno(file), LOCK_EX | LOCK_NB) == 0;
     read_content(file, content);
     (void)fclose(file);
-    if (!is_free || content->notes == NULL) {
+    if (!is_free || content->notes == nullptr) {
         return is_free ? RECORD_NONE : RECORD_ALIVE;
     }
     bool has_ended = json_is_integer(json_object_get(content->notes, "succeeded_with")) ||
@@ -301,7 +301,7 @@ bool record_is_usable(const char *directory, const struct record_lock *lock)
     struct record_content content = {0};
     (void)snprintf(path, sizeof path, "%s/%" PRIu64, directory, lock->token);
     FILE *file = fopen(path, "r+e");
-    if (file == NULL) {
+    if (file == nullptr) {
         return false;
     }
     read_content(file, &content);

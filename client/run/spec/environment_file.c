@@ -55,7 +55,7 @@ static int read_text(int fd, struct content *content)
 
 static int open_as(const struct user *user, const char *path)
 {
-    bool is_ready = (user == NULL || user_become(user)) && prctl(PR_SET_DUMPABLE, 0) == 0;
+    bool is_ready = (user == nullptr || user_become(user)) && prctl(PR_SET_DUMPABLE, 0) == 0;
     return is_ready ? open(path, OPEN_FLAGS) : -1;
 }
 
@@ -91,7 +91,7 @@ static int open_for(const struct user *user, const char *path, enum influence *i
 
 static int open_source(const struct source *source, enum influence *influence)
 {
-    if (source->user == NULL || source->user->is_caller || source->is_users_own) {
+    if (source->user == nullptr || source->user->is_caller || source->is_users_own) {
         return open_as(source->user, source->path);
     }
     return open_for(source->user, source->path, influence);
@@ -99,7 +99,7 @@ static int open_source(const struct source *source, enum influence *influence)
 
 /* The child process, which may make only async-signal-safe calls. It first closes the parent's descriptors and leaves
  * the parent's working directory, because a path through /proc/self could reach them. */
-static _Noreturn void run_child(const struct source *source, int done, struct content *content)
+[[noreturn]] static void run_child(const struct source *source, int done, struct content *content)
 {
     process_close_but(&done, 1);
     for (int stream = STDIN_FILENO; stream <= STDERR_FILENO; stream++) {
@@ -119,9 +119,9 @@ static bool await_child(pid_t pid, int done)
     do {
         ready = poll(&(struct pollfd){.fd = done, .events = POLLIN}, 1, ENVIRONMENT_FILE_TIMEOUT_S * 1000);
     } while (ready < 0 && errno == EINTR);
-    if (waitpid(pid, NULL, WNOHANG) == 0) { /* waitpid fails if SIGCHLD is ignored and the child is already gone */
+    if (waitpid(pid, nullptr, WNOHANG) == 0) { /* waitpid fails if SIGCHLD is ignored and the child is already gone */
         (void)kill(pid, SIGKILL);
-        (void)waitpid(pid, NULL, ready > 0 ? 0 : WNOHANG);
+        (void)waitpid(pid, nullptr, ready > 0 ? 0 : WNOHANG);
     }
     return ready > 0;
 }
@@ -186,13 +186,13 @@ static void explain_influence(struct environment_file *file, const char *user, c
 
 static bool load(struct environment_file *file, const struct source *source)
 {
-    struct content *content = mmap(NULL, sizeof *content, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    struct content *content = mmap(nullptr, sizeof *content, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (content == MAP_FAILED) {
         return fail(file, errno);
     }
     int error = read_in_child(source, content);
     bool is_loaded = error == 0 ? environment_file_parse(file, content->text) : fail(file, error);
-    if (source->user != NULL && error != ETIMEDOUT) {
+    if (source->user != nullptr && error != ETIMEDOUT) {
         explain_influence(file, source->user->name, content);
     }
     (void)munmap(content, sizeof *content);
@@ -207,13 +207,13 @@ static void describe(struct environment_file *file, const char *path, const char
 bool environment_file_read(struct environment_file *file, const char *path, const char *owner, const struct user *user)
 {
     environment_file_close(file);
-    if (path == NULL) {
+    if (path == nullptr) {
         return true;
     }
     struct environment_file loaded = {0};
-    struct user *account = owner != NULL ? user_open(owner, loaded.message, sizeof loaded.message) : NULL;
-    const struct source source = {.path = path, .user = owner != NULL ? account : user, .is_users_own = owner != NULL};
-    bool is_read = (owner == NULL || account != NULL) && load(&loaded, &source);
+    struct user *account = owner != nullptr ? user_open(owner, loaded.message, sizeof loaded.message) : nullptr;
+    const struct source source = {.path = path, .user = owner != nullptr ? account : user, .is_users_own = owner != nullptr};
+    bool is_read = (owner == nullptr || account != nullptr) && load(&loaded, &source);
     user_close(account);
     file->variables = loaded.variables;
     file->faults = loaded.faults;

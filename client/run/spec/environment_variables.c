@@ -26,7 +26,7 @@ struct parser {
 static bool is_expansion(const struct parser *parser, const char *value, const char *dollar)
 {
     if (dollar[1] == '{') {
-        return environment_name_length(dollar + 2) > 0 && strchr(dollar, '}') != NULL;
+        return environment_name_length(dollar + 2) > 0 && strchr(dollar, '}') != nullptr;
     }
     if (dollar[1] == '(') {
         return islower((unsigned char)dollar[2]) && dollar[strlen(dollar) - 1] == ')';
@@ -37,39 +37,39 @@ static bool is_expansion(const struct parser *parser, const char *value, const c
     (void)snprintf(name, sizeof name, "%.*s", (int)len, dollar + 1);
     (void)snprintf(listed, sizeof listed, " %s ", name);
     bool is_word = len >= 3 && (dollar == value || !isalnum((unsigned char)dollar[-1])) &&
-                   strstr(" ORIGIN LIB PLATFORM SYS share queue aws ", listed) == NULL;
+                   strstr(" ORIGIN LIB PLATFORM SYS share queue aws ", listed) == nullptr;
     bool is_upper = strspn(name, UPPER "_0123456789") == len;
     bool is_directory = dollar[len + 1] == '/' && (is_upper || (dollar == value && strspn(name, LOWER "_") == len));
     bool ends_path = dollar > value && dollar[-1] == '/' && dollar[len + 1] == 0;
-    return (is_word && (is_directory || (is_upper && (ends_path || strchr(name, '_') != NULL)))) ||
-           strstr(" PATH HOME HOSTNAME USER LOGNAME PWD TMPDIR ", listed) != NULL ||
-           words_get(&parser->assignments, name) != NULL;
+    return (is_word && (is_directory || (is_upper && (ends_path || strchr(name, '_') != nullptr)))) ||
+           strstr(" PATH HOME HOSTNAME USER LOGNAME PWD TMPDIR ", listed) != nullptr ||
+           words_get(&parser->assignments, name) != nullptr;
 }
 
 /* Whether the value ends like that of NAME=value; export NAME. */
 static bool ends_with_export(const char *value)
 {
     const char *last = strrchr(value, ';');
-    return last != NULL && strncmp(last + 1 + strspn(last + 1, " \t"), "export ", strlen("export ")) == 0 &&
-           strchr(last, '=') == NULL;
+    return last != nullptr && strncmp(last + 1 + strspn(last + 1, " \t"), "export ", strlen("export ")) == 0 &&
+           strchr(last, '=') == nullptr;
 }
 
 /* Returns what is wrong with the line, or NULL. */
 static const char *find_fault(const struct parser *parser, const struct environment_line *line)
 {
     const struct environment_findings *findings = &line->findings;
-    if (line->yaml_name != NULL) {
+    if (line->yaml_name != nullptr) {
         return "sets nothing: write NAME=value instead of NAME: value, or start a comment with #";
     }
-    if (line->value == NULL) {
-        return line->is_source ? "can't read another file: copy that file's variables into this one" : NULL;
+    if (line->value == nullptr) {
+        return line->is_source ? "can't read another file: copy that file's variables into this one" : nullptr;
     }
-    if (line->name == NULL) {
+    if (line->name == nullptr) {
         return "sets nothing: write NAME=value, with only letters, digits and _ in the name";
     }
     /* If a later line has quotes too, its opening quote closes this value, and text follows. */
     const char *next_line = strchr(line->value, '\n');
-    if (line->lacks_quote || (next_line != NULL && strchr(next_line, '=') != NULL && findings->has_shell_syntax)) {
+    if (line->lacks_quote || (next_line != nullptr && strchr(next_line, '=') != nullptr && findings->has_shell_syntax)) {
         return "lacks a closing quote";
     }
     if ((line->is_exported && findings->has_substitution) || findings->has_command) {
@@ -78,7 +78,7 @@ static const char *find_fault(const struct parser *parser, const struct environm
     if (findings->has_comment) {
         return "has a comment after its value: move it to a line of its own, or put the whole value in quotes";
     }
-    if (findings->reference != NULL && is_expansion(parser, line->value, findings->reference)) {
+    if (findings->reference != nullptr && is_expansion(parser, line->value, findings->reference)) {
         return "has a $ that is not expanded: write the value out, or put it in single quotes to keep the $";
     }
     if (findings->has_shell_syntax && (line->is_exported || ends_with_export(line->value))) {
@@ -86,16 +86,16 @@ static const char *find_fault(const struct parser *parser, const struct environm
     }
     return findings->has_shell_syntax && strncmp(line->value, "~/", 2) == 0
                ? "has a ~ that is not expanded: write the path out, or put it in quotes to keep the ~"
-               : NULL;
+               : nullptr;
 }
 
 /* Whether the value of a faulty line may have swallowed the assignment of another variable. */
 static bool may_hide_others(const struct environment_line *line)
 {
     const char *second_word = line->value + strcspn(line->value, " \t\n;");
-    return strchr(second_word, '=') != NULL &&
+    return strchr(second_word, '=') != nullptr &&
            (line->lacks_quote ||
-            (line->findings.has_shell_syntax && (line->is_exported || strchr(line->value, '\n') != NULL)));
+            (line->findings.has_shell_syntax && (line->is_exported || strchr(line->value, '\n') != nullptr)));
 }
 
 /* Drops the faults of a variable that a later line sets. */
@@ -105,7 +105,7 @@ static void forget_faults(struct words *faults, const char *name)
     size_t kept = 0;
     for (size_t i = 0; i < faults->count; i++) {
         char *fault = faults->list[i];
-        faults->list[i] = NULL;
+        faults->list[i] = nullptr;
         if (strncmp(fault, name, len) == 0 && fault[len] == '=') {
             free(fault);
         } else {
@@ -118,16 +118,16 @@ static void forget_faults(struct words *faults, const char *name)
 static void take_line(struct parser *parser, const struct environment_line *line)
 {
     const char *fault = find_fault(parser, line);
-    const char *name = line->yaml_name != NULL ? line->yaml_name : "";
-    if (line->name != NULL && (fault == NULL || !may_hide_others(line))) {
+    const char *name = line->yaml_name != nullptr ? line->yaml_name : "";
+    if (line->name != nullptr && (fault == nullptr || !may_hide_others(line))) {
         name = line->name;
     }
     if (strncmp(name, "BATON_", strlen("BATON_")) == 0) {
         return;
     }
-    if (fault != NULL) {
+    if (fault != nullptr) {
         words_add(&parser->file->faults, "%s=line %d %s", name, line->number, fault);
-    } else if (line->value != NULL) {
+    } else if (line->value != nullptr) {
         forget_faults(&parser->file->faults, name);
         words_add(&parser->assignments, "%s=%s", name, line->value);
     }

@@ -137,7 +137,7 @@ const struct key spec_keys[] = {
      KEY_IN_RUN, .most = 1000, .preset_help = "0"},
     {0},
 };
-_Static_assert(sizeof spec_keys / sizeof spec_keys[0] <= SPEC_KEYS_MAX, "raise SPEC_KEYS_MAX");
+static_assert(_Countof(spec_keys) <= SPEC_KEYS_MAX, "raise SPEC_KEYS_MAX");
 
 bool key_is_named(const struct key *key, const char *name)
 {
@@ -146,14 +146,14 @@ bool key_is_named(const struct key *key, const char *name)
 
 const struct key *key_find(const struct key *table, const char *name)
 {
-    while (table->name != NULL && !key_is_named(table, name)) {
+    while (table->name != nullptr && !key_is_named(table, name)) {
         table++;
     }
-    return table->name != NULL ? table : NULL;
+    return table->name != nullptr ? table : nullptr;
 }
 
 const char *key_describe_default(const struct key *key)
 {
     const char *preset = key->type == KEY_SWITCH || key->type == KEY_MODE ? key->words[0] : key->preset;
-    return key->preset_help != NULL ? key->preset_help : preset;
+    return key->preset_help != nullptr ? key->preset_help : preset;
 }

@@ -25,7 +25,7 @@ static bool __attribute__((format(printf, 2, 3))) fail(struct spec_reader *reade
 static void *allocate(struct spec_reader *reader, size_t size)
 {
     void *memory = client_arena_alloc(reader->arena, size);
-    if (memory == NULL) {
+    if (memory == nullptr) {
         (void)snprintf(reader->why, sizeof reader->why, "out of memory");
     }
     return memory;
@@ -41,11 +41,11 @@ static uint64_t most_of(const struct spec_reader *reader, const struct key *key)
 
 char *spec_read_id(struct spec_reader *reader, const char *name)
 {
-    const char *prefix = reader->prefix != NULL ? reader->prefix : "";
+    const char *prefix = reader->prefix != nullptr ? reader->prefix : "";
     prefix = reader->adds_prefix_once && strncmp(name, prefix, strlen(prefix)) == 0 ? "" : prefix;
     char *id = allocate(reader, strlen(prefix) + strlen(name) + 1);
-    if (id == NULL) {
-        return NULL;
+    if (id == nullptr) {
+        return nullptr;
     }
     (void)stpcpy(stpcpy(id, prefix), name);
     bool is_option = reader->source == SPEC_OPTIONS;
@@ -59,7 +59,7 @@ char *spec_read_id(struct spec_reader *reader, const char *name)
     } else {
         return id;
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Matches `text` against the key's two words. Case is ignored, because YAML and its generators also write True and
@@ -79,7 +79,7 @@ static bool read_choice(struct spec_reader *reader, const struct key *key, const
 
 static bool read_mode(struct spec_reader *reader, const struct key *key, const char *text, unsigned *mode)
 {
-    for (unsigned i = 0; i < sizeof key->words / sizeof key->words[0]; i++) {
+    for (unsigned i = 0; i < _Countof(key->words); i++) {
         if (strcasecmp(text, key->words[i]) == 0) {
             *mode = i;
             return true;
@@ -98,7 +98,7 @@ static bool read_duration(struct spec_reader *reader, const struct key *key, con
         return fail(reader, ": give at least %s", DURATION_TEXT(key->least));
     }
     reader->is_too_long = *ms > most_of(reader, key);
-    if (reader->is_too_long && key->too_long != NULL) {
+    if (reader->is_too_long && key->too_long != nullptr) {
         return fail(reader, ": %s", key->too_long);
     }
     return !reader->is_too_long ||
@@ -126,7 +126,7 @@ static bool read_host_count(struct spec_reader *reader, const struct key *key, c
         return true;
     }
     if (digits > 0 && strcmp(text + digits, "%") == 0) {
-        uint64_t percent = strtoull(text, NULL, 10);
+        uint64_t percent = strtoull(text, nullptr, 10);
         *count = percent > 0 ? BATON_PERCENT(percent) : 0;
         return (percent >= key->least && percent <= 100) ||
                fail(reader, ": \"%.60s\" isn't a percentage from %d%% to 100%%", text, least);
@@ -171,9 +171,9 @@ bool spec_check_program(struct spec_reader *reader, const char *program)
 
 char **spec_read_shell_line(struct spec_reader *reader, const char *line)
 {
-    const char *const list[] = {reader->shell, "-c", line, NULL};
+    const char *const list[] = {reader->shell, "-c", line, nullptr};
     void *words = allocate(reader, sizeof list);
-    return words != NULL ? memcpy(words, (const void *)list, sizeof list) : NULL;
+    return words != nullptr ? memcpy(words, (const void *)list, sizeof list) : nullptr;
 }
 
 /* Splits a list that is given as one text at commas and blanks. Brackets are dropped, because a value in a crontab
@@ -182,10 +182,10 @@ static char **split(struct spec_reader *reader, const char *text)
 {
     size_t len = strlen(text);
     char *rest = allocate(reader, len + 1);
-    char **words = rest != NULL ? allocate(reader, (len / 2 + 2) * sizeof *words) : NULL;
-    if (words != NULL) {
+    char **words = rest != nullptr ? allocate(reader, (len / 2 + 2) * sizeof *words) : nullptr;
+    if (words != nullptr) {
         memcpy(rest, text, len);
-        for (char **word = words; (*word = strtok_r(rest, "[], \t", &rest)) != NULL;) {
+        for (char **word = words; (*word = strtok_r(rest, "[], \t", &rest)) != nullptr;) {
             word++;
         }
     }
@@ -198,17 +198,17 @@ static char *read_exit_code(struct spec_reader *reader, const char *text)
     if (!options_parse_number(text, &code) || code > UINT8_MAX) {
         (void)fail(reader, ": \"%.60s\" %s from 0 to 255", text,
                    reader->source == SPEC_OPTIONS ? "is not an exit code" : "isn't a number");
-        return NULL;
+        return nullptr;
     }
     char *copy = allocate(reader, sizeof "255");
-    return copy != NULL && snprintf(copy, sizeof "255", "%d", (uint8_t)code) > 0 ? copy : NULL;
+    return copy != nullptr && snprintf(copy, sizeof "255", "%d", (uint8_t)code) > 0 ? copy : nullptr;
 }
 
 static bool read_entries(struct spec_reader *reader, const struct key *key, char *const *texts, char ***list)
 {
     bool has_ids = key->type == KEY_IDS;
     size_t count = 0;
-    while (texts[count] != NULL) {
+    while (texts[count] != nullptr) {
         count++;
     }
     if (count > key->most || count < key->least) {
@@ -216,10 +216,10 @@ static bool read_entries(struct spec_reader *reader, const struct key *key, char
                     (int)key->most);
     }
     char **entries = allocate(reader, (count + 1) * sizeof *entries);
-    for (size_t i = 0; entries != NULL && i < count; i++) {
+    for (size_t i = 0; entries != nullptr && i < count; i++) {
         reader->entry = (int)i;
         entries[i] = has_ids ? spec_read_id(reader, texts[i]) : read_exit_code(reader, texts[i]);
-        if (entries[i] == NULL) {
+        if (entries[i] == nullptr) {
             return false;
         }
         for (size_t earlier = 0; has_ids && earlier < i; earlier++) {
@@ -228,8 +228,8 @@ static bool read_entries(struct spec_reader *reader, const struct key *key, char
             }
         }
     }
-    *list = count > 0 ? entries : NULL;
-    return entries != NULL;
+    *list = count > 0 ? entries : nullptr;
+    return entries != nullptr;
 }
 
 static bool read_list(struct spec_reader *reader, const struct key *key, char **words, char ***list)
@@ -237,8 +237,8 @@ static bool read_list(struct spec_reader *reader, const struct key *key, char **
     if (key->type == KEY_IDS || key->type == KEY_EXIT_CODES) {
         return read_entries(reader, key, words, list);
     }
-    *list = words[0] != NULL ? words : NULL;
-    return words[0] == NULL || spec_check_program(reader, words[0]);
+    *list = words[0] != nullptr ? words : nullptr;
+    return words[0] == nullptr || spec_check_program(reader, words[0]);
 }
 
 /* ---- keys ---- */
@@ -250,15 +250,15 @@ bool spec_read(struct spec_reader *reader, const struct key *key, const char *te
     bool is_second = false;
     reader->entry = -1;
     if (key->given != 0) {
-        *((bool *)record + key->given) = text != NULL || words != NULL;
+        *((bool *)record + key->given) = text != nullptr || words != nullptr;
     }
-    if (words != NULL) {
+    if (words != nullptr) {
         return read_list(reader, key, words, field);
     }
-    if (text == NULL) {
-        text = reader->source == SPEC_CRONTAB && key->crontab_preset != NULL ? key->crontab_preset : key->preset;
+    if (text == nullptr) {
+        text = reader->source == SPEC_CRONTAB && key->crontab_preset != nullptr ? key->crontab_preset : key->preset;
     }
-    if (text == NULL) {
+    if (text == nullptr) {
         return true;
     }
     switch (key->type) {
@@ -268,10 +268,10 @@ bool spec_read(struct spec_reader *reader, const struct key *key, const char *te
                fail(reader, ": shorten it to %d bytes", (int)most_of(reader, key));
     case KEY_ID:
         *text_field = spec_read_id(reader, text);
-        return *text_field != NULL;
+        return *text_field != nullptr;
     case KEY_CHOICE:
-        *text_field = read_choice(reader, key, text, &is_second) ? key->words[is_second] : NULL;
-        return *text_field != NULL;
+        *text_field = read_choice(reader, key, text, &is_second) ? key->words[is_second] : nullptr;
+        return *text_field != nullptr;
     case KEY_SWITCH:
         return read_choice(reader, key, text, field);
     case KEY_MODE:
@@ -288,11 +288,11 @@ bool spec_read(struct spec_reader *reader, const struct key *key, const char *te
             return read_fixed_stage(reader, text, record);
         }
         *(char ***)field = spec_read_shell_line(reader, text);
-        return *(char ***)field != NULL;
+        return *(char ***)field != nullptr;
     case KEY_IDS:
     case KEY_EXIT_CODES:
         words = split(reader, text);
-        return words != NULL && read_entries(reader, key, words, field);
+        return words != nullptr && read_entries(reader, key, words, field);
     case KEY_CUSTOM:
         break;
     }
@@ -307,13 +307,13 @@ const char *spec_complete(struct spec_reader *reader, struct spec *spec, const c
         return spec->id;
     }
     constraints->job = spec->id;
-    constraints->flags |= spec->stage != NULL ? BATON_REPORTED_STAGE : 0u;
-    constraints->flags |= spec->reboot_if != NULL ? BATON_REBOOTS : 0u;
-    if (spec->reboot_if != NULL && spec->reboot_command == NULL) {
-        static const char *const reboot[] = {"systemctl", "reboot", NULL};
+    constraints->flags |= spec->stage != nullptr ? BATON_REPORTED_STAGE : 0u;
+    constraints->flags |= spec->reboot_if != nullptr ? BATON_REBOOTS : 0u;
+    if (spec->reboot_if != nullptr && spec->reboot_command == nullptr) {
+        static const char *const reboot[] = {"systemctl", "reboot", nullptr};
         spec->reboot_command = (char **)reboot;
     }
-    if (constraints->on_error == NULL) {
+    if (constraints->on_error == nullptr) {
         bool is_independent =
             constraints->parallel == BATON_PARALLEL_ALL && constraints->flags == 0 && !spec->has_max_failures;
         constraints->on_error = is_independent ? "continue" : "stop";
@@ -323,13 +323,13 @@ const char *spec_complete(struct spec_reader *reader, struct spec *spec, const c
         reader->label = is_option ? "--max-failures" : "max_failures";
         (void)fail(reader, " has no effect with %s continue: remove one of them",
                    is_option ? "--on-error" : "on_error:");
-        return NULL;
+        return nullptr;
     }
     char *participant = allocate(reader, BATON_NAME_MAX + 1);
-    if (participant != NULL && !name_participant(spec->id, holder, participant, &result)) {
+    if (participant != nullptr && !name_participant(spec->id, holder, participant, &result)) {
         reader->label = reader->source == SPEC_OPTIONS ? "--each-host" : "hosts";
         (void)fail(reader, ": %s%s", result.text, reader->source == SPEC_OPTIONS ? " with --holder" : "");
-        return NULL;
+        return nullptr;
     }
     return participant;
 }

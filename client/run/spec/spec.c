@@ -8,12 +8,12 @@
 
 bool spec_has_constraints(const struct spec *spec)
 {
-    return spec->is_rolling || spec->constraints.group != NULL || spec->constraints.after != NULL;
+    return spec->is_rolling || spec->constraints.group != nullptr || spec->constraints.after != nullptr;
 }
 
 bool spec_has_stage(const struct spec *spec)
 {
-    return spec->stage != NULL || (spec->constraints.flags & BATON_FIXED_STAGE) != 0;
+    return spec->stage != nullptr || (spec->constraints.flags & BATON_FIXED_STAGE) != 0;
 }
 
 /* A job with a stage ignores `overlap: skip`. A host that skips its run counts as finished, so hosts of later stages
@@ -25,22 +25,22 @@ bool spec_skips_overlap(const struct spec *spec)
 
 bool spec_has_checks(const struct spec *spec)
 {
-    return spec->only_if != NULL || spec->skip_if != NULL || spec->stage != NULL;
+    return spec->only_if != nullptr || spec->skip_if != nullptr || spec->stage != nullptr;
 }
 
 bool spec_has_default_reboot(const struct spec *spec)
 {
     char *const *words = spec->reboot_command;
-    return words != NULL && text_is_same(words[0], "systemctl") && text_is_same(words[1], "reboot") && words[2] == NULL;
+    return words != nullptr && text_is_same(words[0], "systemctl") && text_is_same(words[1], "reboot") && words[2] == nullptr;
 }
 
 bool spec_is_success(const struct spec *spec, int exit_code)
 {
     char *const *code = spec->success_codes;
-    while (*code != NULL && strtol(*code, NULL, 10) != exit_code) {
+    while (*code != nullptr && strtol(*code, nullptr, 10) != exit_code) {
         code++;
     }
-    return *code != NULL;
+    return *code != nullptr;
 }
 
 /* Renewal begins after a third of the TTL, and needs time to succeed before the stop signal is due. So stopping the
@@ -53,8 +53,8 @@ uint64_t spec_least_ttl_ms(const struct spec *spec)
 
 static bool is_same_list(char *const *a, char *const *b)
 {
-    for (; a != NULL && b != NULL && text_is_same(*a, *b); a++, b++) {
-        if (*a == NULL) {
+    for (; a != nullptr && b != nullptr && text_is_same(*a, *b); a++, b++) {
+        if (*a == nullptr) {
             return true;
         }
     }
@@ -89,7 +89,7 @@ static bool is_same_field(enum key_type type, const void *a, const void *b)
 
 bool spec_is_same(const struct spec *a, const struct spec *b, unsigned flags)
 {
-    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+    for (const struct key *key = spec_keys; key->name != nullptr; key++) {
         if ((key->flags & flags) != 0 &&
             !is_same_field(key->type, (const char *)a + key->offset, (const char *)b + key->offset)) {
             return false;
@@ -103,15 +103,15 @@ bool spec_is_same(const struct spec *a, const struct spec *b, unsigned flags)
 static bool is_ssh(const char *word, bool is_first)
 {
     return strcmp(basename(word), "ssh") == 0 &&
-           (is_first || strchr(word, '/') == NULL || strstr(word, "bin/ssh") != NULL);
+           (is_first || strchr(word, '/') == nullptr || strstr(word, "bin/ssh") != nullptr);
 }
 
 const char *spec_find_shell_operator(char *const *command)
 {
-    for (char *const *word = command; *word != NULL && !is_ssh(*word, word == command); word++) {
+    for (char *const *word = command; *word != nullptr && !is_ssh(*word, word == command); word++) {
         if (strcmp(*word, "&&") == 0 || strcmp(*word, "||") == 0) {
             return *word;
         }
     }
-    return NULL;
+    return nullptr;
 }

@@ -42,7 +42,7 @@ static const char *check_head(struct backup_checker *checker, const uint8_t *hea
         return "the backup has an unknown format: upgrade this program";
     }
     checker->next = BACKUP_AT_RECORD;
-    return NULL;
+    return nullptr;
 }
 
 static const char *check_record(struct backup_checker *checker, const uint8_t *record)
@@ -59,7 +59,7 @@ static const char *check_record(struct backup_checker *checker, const uint8_t *r
     }
     checker->checksum = checksum;
     checker->next = is_end ? BACKUP_AT_END : BACKUP_AT_CHUNK;
-    return NULL;
+    return nullptr;
 }
 
 static const char *check_chunk(struct backup_checker *checker, const uint8_t *chunk)
@@ -69,7 +69,7 @@ static const char *check_chunk(struct backup_checker *checker, const uint8_t *ch
     }
     checker->chunks++;
     checker->next = BACKUP_AT_RECORD;
-    return NULL;
+    return nullptr;
 }
 
 size_t backup_checker_part_bytes(const struct backup_checker *checker)
@@ -88,6 +88,6 @@ const char *backup_checker_advance(struct backup_checker *checker, const uint8_t
                         : checker->next == BACKUP_AT_RECORD ? check_record(checker, part)
                         : checker->next == BACKUP_AT_CHUNK  ? check_chunk(checker, part)
                                                             : "unexpected data after the end of the backup";
-    checker->bytes += fault == NULL ? len : 0;
+    checker->bytes += fault == nullptr ? len : 0;
     return fault;
 }

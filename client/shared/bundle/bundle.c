@@ -17,7 +17,7 @@ const struct bundle_node *bundle_find_node(const struct bundle *bundle, const ch
             return &bundle->nodes[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void checksum_compute(json_t *json, char digest[CRYPTO_DIGEST_TEXT_BYTES])
@@ -51,8 +51,8 @@ bool bundle_checksum_matches(json_t *json)
 
 static bool bundle_parse(struct bundle *bundle)
 {
-    const char *kind = NULL;
-    json_t *nodes = NULL;
+    const char *kind = nullptr;
+    json_t *nodes = nullptr;
     if (json_unpack(bundle->json, "{ss ss sI sI ss so ss s?s s?s s?s s?s}", "kind", &kind, "name", &bundle->name,
                     "serial", &bundle->serial, "expires_s", &bundle->expires_s, "ca", &bundle->ca, "nodes", &nodes,
                     "token", &bundle->token, "holder", &bundle->holder, "join_token", &bundle->join_token, "webhook",
@@ -74,7 +74,7 @@ static bool bundle_parse(struct bundle *bundle)
         return bundle->kind == BUNDLE_HOST || strcmp(kind, "admin") == 0;
     }
     bundle->kind = BUNDLE_NODE;
-    return bundle_find_node(bundle, bundle->name) != NULL &&
+    return bundle_find_node(bundle, bundle->name) != nullptr &&
            json_unpack(bundle->json, "{ss ss ss ss ss}", "cluster", &bundle->cluster, "certificate",
                        &bundle->certificate, "key", &bundle->key, "cluster_key", &bundle->cluster_key, "tokens",
                        &bundle->tokens) == 0;
@@ -92,39 +92,39 @@ static const char *bundle_fault(struct bundle *bundle)
     if (format > BUNDLE_FORMAT_WITH_CHANGES || !bundle_parse(bundle)) {
         return "has a format that this version can't read: upgrade baton on this host";
     }
-    if (json_integer_value(json_object_get(bundle->json, "valid_from_s")) > time(NULL)) {
+    if (json_integer_value(json_object_get(bundle->json, "valid_from_s")) > time(nullptr)) {
         return "is not yet valid: check the clocks of this host and of the machine that issued it";
     }
-    return bundle->expires_s > time(NULL)
-               ? NULL
+    return bundle->expires_s > time(nullptr)
+               ? nullptr
                : "has expired: check this host's clock, or run baton bundle renew where the CA is";
 }
 
 bool bundle_read(const char *path, struct bundle *bundle)
 {
     FILE *file = fopen(path, "re");
-    if (file == NULL) {
+    if (file == nullptr) {
         return system_fail("read", path);
     }
     *bundle = (struct bundle){0};
-    char *text = NULL;
+    char *text = nullptr;
     ssize_t len = getdelim(&text, &(size_t){0}, 0, file); /* the whole file, since JSON has no NUL byte */
     if (len > 0) {
         size_t start = bom_length(text);
-        bundle->json = json_loadb(text + start, (size_t)len - start, JSON_REJECT_DUPLICATES, NULL);
+        bundle->json = json_loadb(text + start, (size_t)len - start, JSON_REJECT_DUPLICATES, nullptr);
     }
     free(text);
     (void)fclose(file);
     const char *fault = bundle_fault(bundle);
-    if (fault != NULL) {
+    if (fault != nullptr) {
         command_complain("%s %s", path, fault);
         bundle_close(bundle);
     }
-    return fault == NULL;
+    return fault == nullptr;
 }
 
 void bundle_close(struct bundle *bundle)
 {
     json_decref(bundle->json);
-    bundle->json = NULL;
+    bundle->json = nullptr;
 }

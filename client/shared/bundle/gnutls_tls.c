@@ -36,7 +36,7 @@ static void identity_close(const struct identity *identity)
 static bool key_import(gnutls_x509_privkey_t key, const char *pem)
 {
     const gnutls_datum_t text = {(unsigned char *)pem, (unsigned)strlen(pem)};
-    return gnutls_x509_privkey_import2(key, &text, GNUTLS_X509_FMT_PEM, NULL, 0) == 0;
+    return gnutls_x509_privkey_import2(key, &text, GNUTLS_X509_FMT_PEM, nullptr, 0) == 0;
 }
 
 static bool certificate_import(gnutls_x509_crt_t certificate, const char *pem)
@@ -53,7 +53,7 @@ static bool identity_generate(const struct identity *subject, const struct crypt
     size_t id_len = sizeof id;
     gnutls_x509_crt_t certificate = subject->certificate;
     return crypto_random(serial + 1, sizeof serial - 1) &&
-           (request->key != NULL
+           (request->key != nullptr
                 ? key_import(subject->key, request->key)
                 : gnutls_x509_privkey_generate(subject->key, GNUTLS_PK_ECDSA,
                                                GNUTLS_CURVE_TO_BITS(GNUTLS_ECC_CURVE_SECP256R1), 0) == 0) &&
@@ -64,8 +64,8 @@ static bool identity_generate(const struct identity *subject, const struct crypt
            gnutls_x509_crt_set_expiration_time(certificate, (time_t)request->until_s) == 0 &&
            gnutls_x509_crt_set_dn_by_oid(certificate, GNUTLS_OID_X520_COMMON_NAME, 0, request->common_name,
                                          (unsigned)strlen(request->common_name)) == 0 &&
-           gnutls_x509_crt_set_basic_constraints(certificate, request->names == NULL, -1) == 0 &&
-           gnutls_x509_crt_set_key_usage(certificate, request->names == NULL
+           gnutls_x509_crt_set_basic_constraints(certificate, request->names == nullptr, -1) == 0 &&
+           gnutls_x509_crt_set_key_usage(certificate, request->names == nullptr
                                                           ? GNUTLS_KEY_KEY_CERT_SIGN | GNUTLS_KEY_CRL_SIGN
                                                           : GNUTLS_KEY_DIGITAL_SIGNATURE) == 0 &&
            gnutls_x509_crt_get_key_id(certificate, 0, id, &id_len) == 0 &&
@@ -81,7 +81,7 @@ static bool ca_load(struct identity *ca, const struct crypto_request *request)
 static int name_add(gnutls_x509_crt_t certificate, const char *name)
 {
     unsigned char address[16];
-    bool is_ipv6 = strchr(name, ':') != NULL;
+    bool is_ipv6 = strchr(name, ':') != nullptr;
     if (inet_pton(is_ipv6 ? AF_INET6 : AF_INET, name, address) == 1) {
         return gnutls_x509_crt_set_subject_alt_name(certificate, GNUTLS_SAN_IPADDRESS, address, is_ipv6 ? 16 : 4,
                                                     GNUTLS_FSAN_APPEND);
@@ -94,13 +94,13 @@ static bool issuer_add(gnutls_x509_crt_t certificate, const struct identity *ca)
 {
     unsigned char id[64];
     size_t id_len = sizeof id;
-    return gnutls_x509_crt_get_subject_key_id(ca->certificate, id, &id_len, NULL) == 0 &&
+    return gnutls_x509_crt_get_subject_key_id(ca->certificate, id, &id_len, nullptr) == 0 &&
            gnutls_x509_crt_set_authority_key_id(certificate, id, id_len) == 0;
 }
 
 static bool node_extensions_add(gnutls_x509_crt_t certificate, const char *const *names)
 {
-    for (; *names != NULL; names++) {
+    for (; *names != nullptr; names++) {
         if (name_add(certificate, *names) != 0) {
             return false;
         }
@@ -113,16 +113,16 @@ bool crypto_issue(const struct crypto_request *request, struct crypto_pair *pair
 {
     struct identity subject = {0};
     struct identity ca = {0};
-    const struct identity *signer = request->ca == NULL ? &subject : &ca;
+    const struct identity *signer = request->ca == nullptr ? &subject : &ca;
     size_t certificate_len = sizeof pair->certificate - 1;
     size_t key_len = sizeof pair->key - 1;
     bool is_issued =
         identity_init(&subject) && identity_generate(&subject, request) &&
-        (request->ca == NULL || (ca_load(&ca, request) && issuer_add(subject.certificate, &ca))) &&
-        (request->names == NULL || node_extensions_add(subject.certificate, request->names)) &&
+        (request->ca == nullptr || (ca_load(&ca, request) && issuer_add(subject.certificate, &ca))) &&
+        (request->names == nullptr || node_extensions_add(subject.certificate, request->names)) &&
         gnutls_x509_crt_sign2(subject.certificate, signer->certificate, signer->key, GNUTLS_DIG_SHA256, 0) == 0 &&
         gnutls_x509_crt_export(subject.certificate, GNUTLS_X509_FMT_PEM, pair->certificate, &certificate_len) == 0 &&
-        gnutls_x509_privkey_export_pkcs8(subject.key, GNUTLS_X509_FMT_PEM, NULL, GNUTLS_PKCS_PLAIN, pair->key,
+        gnutls_x509_privkey_export_pkcs8(subject.key, GNUTLS_X509_FMT_PEM, nullptr, GNUTLS_PKCS_PLAIN, pair->key,
                                          &key_len) == 0;
     identity_close(&subject);
     identity_close(&ca);
@@ -139,12 +139,12 @@ bool crypto_list_names(const char *pem, char names[CRYPTO_PEM_BYTES])
         char raw[256] = "";
         char address[INET6_ADDRSTRLEN];
         size_t raw_len = sizeof raw - 1;
-        kind = gnutls_x509_crt_get_subject_alt_name(subject.certificate, (unsigned)i, raw, &raw_len, NULL);
-        const char *name = kind == GNUTLS_SAN_DNSNAME ? raw : NULL;
+        kind = gnutls_x509_crt_get_subject_alt_name(subject.certificate, (unsigned)i, raw, &raw_len, nullptr);
+        const char *name = kind == GNUTLS_SAN_DNSNAME ? raw : nullptr;
         if (kind == GNUTLS_SAN_IPADDRESS) {
             name = inet_ntop(raw_len == sizeof(struct in_addr) ? AF_INET : AF_INET6, raw, address, sizeof address);
         }
-        len += name != NULL ? (size_t)snprintf(names + len, CRYPTO_PEM_BYTES - len, "%s,", name) : 0;
+        len += name != nullptr ? (size_t)snprintf(names + len, CRYPTO_PEM_BYTES - len, "%s,", name) : 0;
     }
     identity_close(&subject);
     return is_read && len < CRYPTO_PEM_BYTES;

@@ -17,7 +17,7 @@ struct identity {
 static void library_init(void)
 {
 #ifdef BATON_STATIC /* the system's openssl.cnf may name modules, which a static program can't load */
-    (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, NULL);
+    (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, nullptr);
 #endif
 }
 
@@ -30,7 +30,7 @@ bool crypto_random(unsigned char *bytes, size_t len)
 bool crypto_digest(const void *bytes, size_t len, unsigned char digest[CRYPTO_DIGEST_TEXT_BYTES / 2])
 {
     library_init();
-    return EVP_Digest(bytes, len, digest, NULL, EVP_sha256(), NULL) == 1;
+    return EVP_Digest(bytes, len, digest, nullptr, EVP_sha256(), nullptr) == 1;
 }
 
 static void identity_close(const struct identity *identity)
@@ -42,7 +42,7 @@ static void identity_close(const struct identity *identity)
 static bool key_import(EVP_PKEY **key, const char *text)
 {
     BIO *pem = BIO_new_mem_buf(text, -1);
-    bool is_read = pem != NULL && PEM_read_bio_PrivateKey(pem, key, NULL, NULL) != NULL;
+    bool is_read = pem != nullptr && PEM_read_bio_PrivateKey(pem, key, nullptr, nullptr) != nullptr;
     BIO_free_all(pem);
     return is_read;
 }
@@ -50,7 +50,7 @@ static bool key_import(EVP_PKEY **key, const char *text)
 static bool certificate_import(X509 **certificate, const char *text)
 {
     BIO *pem = BIO_new_mem_buf(text, -1);
-    bool is_read = pem != NULL && PEM_read_bio_X509(pem, certificate, NULL, NULL) != NULL;
+    bool is_read = pem != nullptr && PEM_read_bio_X509(pem, certificate, nullptr, nullptr) != nullptr;
     BIO_free_all(pem);
     return is_read;
 }
@@ -59,17 +59,17 @@ static bool identity_generate(struct identity *subject, const struct crypto_requ
 {
     /* The first byte is fixed, so that the serial number is positive and has no leading zero. */
     unsigned char serial[CRYPTO_SERIAL_BYTES] = {1};
-    EVP_PKEY_CTX *context = EVP_PKEY_CTX_new_id(EVP_PKEY_EC, NULL);
+    EVP_PKEY_CTX *context = EVP_PKEY_CTX_new_id(EVP_PKEY_EC, nullptr);
     X509 *certificate = subject->certificate = X509_new();
-    bool is_generated = context != NULL && certificate != NULL && EVP_PKEY_keygen_init(context) == 1 &&
+    bool is_generated = context != nullptr && certificate != nullptr && EVP_PKEY_keygen_init(context) == 1 &&
                         EVP_PKEY_CTX_set_ec_paramgen_curve_nid(context, NID_X9_62_prime256v1) == 1 &&
-                        (request->key != NULL ? key_import(&subject->key, request->key)
+                        (request->key != nullptr ? key_import(&subject->key, request->key)
                                               : EVP_PKEY_keygen(context, &subject->key) == 1) &&
                         crypto_random(serial + 1, sizeof serial - 1) && X509_set_version(certificate, 2) == 1 &&
                         X509_set_pubkey(certificate, subject->key) == 1 &&
                         ASN1_STRING_set(X509_get_serialNumber(certificate), serial, sizeof serial) == 1 &&
-                        ASN1_TIME_set(X509_getm_notBefore(certificate), (time_t)request->from_s) != NULL &&
-                        ASN1_TIME_set(X509_getm_notAfter(certificate), (time_t)request->until_s) != NULL &&
+                        ASN1_TIME_set(X509_getm_notBefore(certificate), (time_t)request->from_s) != nullptr &&
+                        ASN1_TIME_set(X509_getm_notAfter(certificate), (time_t)request->until_s) != nullptr &&
                         X509_NAME_add_entry_by_txt(X509_get_subject_name(certificate), "CN", MBSTRING_ASC,
                                                    (const unsigned char *)request->common_name, -1, -1, 0) == 1;
     EVP_PKEY_CTX_free(context);
@@ -79,10 +79,10 @@ static bool identity_generate(struct identity *subject, const struct crypto_requ
 static bool identity_export(const struct identity *subject, struct crypto_pair *pair)
 {
     BIO *pem = BIO_new(BIO_s_mem());
-    bool is_exported = pem != NULL && PEM_write_bio_X509(pem, subject->certificate) == 1 &&
+    bool is_exported = pem != nullptr && PEM_write_bio_X509(pem, subject->certificate) == 1 &&
                        BIO_read(pem, pair->certificate, sizeof pair->certificate - 1) > 0 &&
                        BIO_ctrl_pending(pem) == 0 &&
-                       PEM_write_bio_PrivateKey(pem, subject->key, NULL, NULL, 0, NULL, NULL) == 1 &&
+                       PEM_write_bio_PrivateKey(pem, subject->key, nullptr, nullptr, 0, nullptr, nullptr) == 1 &&
                        BIO_read(pem, pair->key, sizeof pair->key - 1) > 0;
     BIO_free_all(pem);
     return is_exported;
@@ -95,8 +95,8 @@ static bool ca_load(struct identity *ca, const struct crypto_request *request)
 
 static bool extension_add(X509V3_CTX *context, int nid, const char *value)
 {
-    X509_EXTENSION *extension = X509V3_EXT_nconf_nid(NULL, context, nid, value);
-    bool is_added = extension != NULL && X509_add_ext(context->subject_cert, extension, -1) == 1;
+    X509_EXTENSION *extension = X509V3_EXT_nconf_nid(nullptr, context, nid, value);
+    bool is_added = extension != nullptr && X509_add_ext(context->subject_cert, extension, -1) == 1;
     X509_EXTENSION_free(extension);
     return is_added;
 }
@@ -105,9 +105,9 @@ static bool names_add(X509V3_CTX *context, const char *const *names)
 {
     char list[CRYPTO_PEM_BYTES] = "";
     size_t len = 0;
-    for (; *names != NULL && len < sizeof list; names++) {
+    for (; *names != nullptr && len < sizeof list; names++) {
         struct in_addr address;
-        bool is_ip = strchr(*names, ':') != NULL || inet_pton(AF_INET, *names, &address) == 1;
+        bool is_ip = strchr(*names, ':') != nullptr || inet_pton(AF_INET, *names, &address) == 1;
         len += (size_t)snprintf(list + len, sizeof list - len, ",%s:%s", is_ip ? "IP" : "DNS", *names);
     }
     return len < sizeof list && extension_add(context, NID_subject_alt_name, list + 1);
@@ -116,13 +116,13 @@ static bool names_add(X509V3_CTX *context, const char *const *names)
 static bool extensions_add(X509 *certificate, const struct identity *signer, const struct crypto_request *request)
 {
     X509V3_CTX context = {0};
-    X509V3_set_ctx(&context, signer->certificate, certificate, NULL, NULL, 0);
-    bool is_ca = request->names == NULL;
+    X509V3_set_ctx(&context, signer->certificate, certificate, nullptr, nullptr, 0);
+    bool is_ca = request->names == nullptr;
     return extension_add(&context, NID_subject_key_identifier, "hash") &&
            extension_add(&context, NID_basic_constraints, is_ca ? "critical,CA:TRUE" : "critical,CA:FALSE") &&
            extension_add(&context, NID_key_usage,
                          is_ca ? "critical,keyCertSign,cRLSign" : "critical,digitalSignature") &&
-           (request->ca == NULL || extension_add(&context, NID_authority_key_identifier, "keyid:always")) &&
+           (request->ca == nullptr || extension_add(&context, NID_authority_key_identifier, "keyid:always")) &&
            (is_ca || (extension_add(&context, NID_ext_key_usage, "serverAuth,clientAuth") &&
                       names_add(&context, request->names)));
 }
@@ -132,8 +132,8 @@ bool crypto_issue(const struct crypto_request *request, struct crypto_pair *pair
     library_init();
     struct identity subject = {0};
     struct identity ca = {0};
-    const struct identity *signer = request->ca == NULL ? &subject : &ca;
-    bool is_issued = identity_generate(&subject, request) && (request->ca == NULL || ca_load(&ca, request)) &&
+    const struct identity *signer = request->ca == nullptr ? &subject : &ca;
+    bool is_issued = identity_generate(&subject, request) && (request->ca == nullptr || ca_load(&ca, request)) &&
                      X509_set_issuer_name(subject.certificate, X509_get_subject_name(signer->certificate)) == 1 &&
                      extensions_add(subject.certificate, signer, request) &&
                      X509_sign(subject.certificate, signer->key, EVP_sha256()) > 0 && identity_export(&subject, pair);
@@ -145,21 +145,21 @@ bool crypto_issue(const struct crypto_request *request, struct crypto_pair *pair
 bool crypto_list_names(const char *pem, char names[CRYPTO_PEM_BYTES])
 {
     library_init();
-    X509 *certificate = NULL;
+    X509 *certificate = nullptr;
     bool is_read = certificate_import(&certificate, pem);
-    GENERAL_NAMES *list = is_read ? X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL) : NULL;
+    GENERAL_NAMES *list = is_read ? X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr) : nullptr;
     size_t len = 0;
     names[0] = 0;
     for (int i = 0; i < sk_GENERAL_NAME_num(list) && len < CRYPTO_PEM_BYTES; i++) {
         int kind = 0;
         char address[INET6_ADDRSTRLEN];
         const ASN1_STRING *value = GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(list, i), &kind);
-        const char *name = kind == GEN_DNS ? (const char *)ASN1_STRING_get0_data(value) : NULL;
+        const char *name = kind == GEN_DNS ? (const char *)ASN1_STRING_get0_data(value) : nullptr;
         if (kind == GEN_IPADD && (ASN1_STRING_length(value) == 4 || ASN1_STRING_length(value) == 16)) {
             name = inet_ntop(ASN1_STRING_length(value) == 4 ? AF_INET : AF_INET6, ASN1_STRING_get0_data(value), address,
                              sizeof address);
         }
-        len += name != NULL ? (size_t)snprintf(names + len, CRYPTO_PEM_BYTES - len, "%s,", name) : 0;
+        len += name != nullptr ? (size_t)snprintf(names + len, CRYPTO_PEM_BYTES - len, "%s,", name) : 0;
     }
     GENERAL_NAMES_free(list);
     X509_free(certificate);

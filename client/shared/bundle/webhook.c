@@ -7,7 +7,7 @@
 bool bundle_read_webhook(const char *file, char *url)
 {
     char why[512];
-    if (strstr(file, "://") != NULL) {
+    if (strstr(file, "://") != nullptr) {
         command_complain("the URL is a secret: write it into a file, and give that file's name to --webhook-file");
         return false;
     }

@@ -31,12 +31,12 @@ static int64_t now_ms(void)
 static const char *program_find(void)
 {
     static const char *const paths[] = {"/usr/bin/getent", "/bin/getent", "/run/current-system/sw/bin/getent"};
-    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
+    for (size_t i = 0; i < _Countof(paths); i++) {
         if (access(paths[i], X_OK) == 0) {
             return paths[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Starts `argv` in a new process group, with `output` as its standard output. The process inherits no environment
@@ -57,7 +57,7 @@ static int process_start(pid_t *pid, const char *const *argv, int output)
                        posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0) == 0 &&
                        posix_spawn_file_actions_addopen(&files, STDERR_FILENO, "/dev/null", O_WRONLY, 0) == 0 &&
                        posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1) == 0;
-    char *const environment[] = {NULL};
+    char *const environment[] = {nullptr};
     int error = is_arranged ? posix_spawn(pid, argv[0], &files, &attributes, (char *const *)argv, environment) : ENOMEM;
     (void)posix_spawnattr_destroy(&attributes);
     (void)posix_spawn_file_actions_destroy(&files);
@@ -124,17 +124,17 @@ FILE *getent_ask(const char *database, const char *key)
 {
     /* A key that begins with "-" counts as not found. glibc's getent would parse it as an option, and a "--" in front
      * of it does not help, because musl's getent would take that as the key. */
-    const char *program = key[0] != 0 && key[0] != '-' ? program_find() : NULL;
+    const char *program = key[0] != 0 && key[0] != '-' ? program_find() : nullptr;
     bool is_account = strcmp(database, "ahosts") != 0;
-    if (program == NULL || (is_account && now_ms() < accounts_backoff_until_ms)) {
-        errno = program == NULL ? 0 : ETIMEDOUT;
-        return NULL;
+    if (program == nullptr || (is_account && now_ms() < accounts_backoff_until_ms)) {
+        errno = program == nullptr ? 0 : ETIMEDOUT;
+        return nullptr;
     }
-    FILE *output = fmemopen(NULL, OUTPUT_BYTES_MAX, "w+");
-    if (output == NULL) {
-        return NULL;
+    FILE *output = fmemopen(nullptr, OUTPUT_BYTES_MAX, "w+");
+    if (output == nullptr) {
+        return nullptr;
     }
-    int error = process_run((const char *[]){program, database, key, NULL}, output);
+    int error = process_run((const char *[]){program, database, key, nullptr}, output);
     if (error == 0 && ftell(output) > 0 && fseek(output, 0, SEEK_SET) == 0) {
         return output;
     }
@@ -144,29 +144,29 @@ FILE *getent_ask(const char *database, const char *key)
     }
     /* ENOENT means that the interpreter of getent is missing, which is treated like a missing getent. */
     errno = error == ENOENT ? 0 : error;
-    return NULL;
+    return nullptr;
 }
 
 bool getent_is_redundant(const char *database)
 {
     FILE *file = fopen("/etc/nsswitch.conf", "re");
-    if (file == NULL) {
+    if (file == nullptr) {
         return false;
     }
     bool is_listed = false;
     bool has_others = false;
-    char *line = NULL;
+    char *line = nullptr;
     for (size_t size = 0; getline(&line, &size, file) > 0;) {
         line[strcspn(line, "#")] = 0;
-        char *rest = NULL;
+        char *rest = nullptr;
         const char *word = strtok_r(line, ": \t\n", &rest);
-        bool is_its_line = word != NULL && strcmp(word, database) == 0;
+        bool is_its_line = word != nullptr && strcmp(word, database) == 0;
         is_listed = is_listed || is_its_line;
         /* If nsswitch.conf has an `initgroups` line, glibc uses it instead of the `group` line to list a user's groups.
          * So both lines are checked. */
         is_its_line =
-            is_its_line || (word != NULL && strcmp(word, "initgroups") == 0 && strcmp(database, "group") == 0);
-        while (is_its_line && (word = strtok_r(NULL, " \t\n", &rest)) != NULL) {
+            is_its_line || (word != nullptr && strcmp(word, "initgroups") == 0 && strcmp(database, "group") == 0);
+        while (is_its_line && (word = strtok_r(nullptr, " \t\n", &rest)) != nullptr) {
             has_others = has_others || (strcmp(word, "files") != 0 && strcmp(word, "dns") != 0);
         }
     }

@@ -21,7 +21,7 @@
 
 #include "shared/names/getent.h"
 
-#define DECLARE(name) extern __typeof__(name) __wrap_##name, __real_##name
+#define DECLARE(name) extern typeof(name) __wrap_##name, __real_##name
 DECLARE(getpwnam);
 DECLARE(getpwuid);
 DECLARE(getpwnam_r);
@@ -36,7 +36,7 @@ DECLARE(getaddrinfo);
 #ifdef BATON_STATIC
 #define GLIBC(name) __real_##name
 #else
-#define GLIBC(name) ((__typeof__(name) *)dlsym(RTLD_NEXT, #name))
+#define GLIBC(name) ((typeof(name) *)dlsym(RTLD_NEXT, #name))
 #endif
 
 /* Whether this program brings its own glibc. AT_BASE is 0 if the kernel has loaded no ELF interpreter, which means that
@@ -52,7 +52,7 @@ __attribute__((constructor)) static void modules_disable(void)
                                             "gshadow", "services", "protocols",  "networks"};
     if (carries_glibc()) {
         (void)__nss_configure_lookup("hosts", "files dns");
-        for (size_t i = 0; i < sizeof databases / sizeof databases[0]; i++) {
+        for (size_t i = 0; i < _Countof(databases); i++) {
             (void)__nss_configure_lookup(databases[i], "files");
         }
     }
@@ -64,10 +64,10 @@ __attribute__((constructor)) static void modules_disable(void)
  * gid. */
 static FILE *ask_by_name(const char *database, const char *name)
 {
-    char *end = NULL;
+    char *end = nullptr;
     (void)strtoul(name, &end, 10);
     errno = 0;
-    return *end != 0 ? getent_ask(database, name) : NULL;
+    return *end != 0 ? getent_ask(database, name) : nullptr;
 }
 
 static FILE *ask_by_id(const char *database, unsigned id)
@@ -81,8 +81,8 @@ static FILE *ask_by_id(const char *database, unsigned id)
  * they leave errno as the failed lookup set it. */
 static struct passwd *user_read(FILE *answer)
 {
-    if (answer == NULL) {
-        return NULL;
+    if (answer == nullptr) {
+        return nullptr;
     }
     struct passwd *entry = fgetpwent(answer);
     (void)fclose(answer);
@@ -91,8 +91,8 @@ static struct passwd *user_read(FILE *answer)
 
 static struct group *group_read(FILE *answer)
 {
-    if (answer == NULL) {
-        return NULL;
+    if (answer == nullptr) {
+        return nullptr;
     }
     struct group *entry = fgetgrent(answer);
     (void)fclose(answer);
@@ -101,7 +101,7 @@ static struct group *group_read(FILE *answer)
 
 static int user_read_into(FILE *answer, struct passwd *entry, char *strings, size_t size, struct passwd **found)
 {
-    if (answer == NULL) {
+    if (answer == nullptr) {
         return errno;
     }
     int error = fgetpwent_r(answer, entry, strings, size, found);
@@ -112,32 +112,32 @@ static int user_read_into(FILE *answer, struct passwd *entry, char *strings, siz
 struct passwd *__wrap_getpwnam(const char *name)
 {
     struct passwd *entry = GLIBC(getpwnam)(name);
-    return entry != NULL || !carries_glibc() ? entry : user_read(ask_by_name("passwd", name));
+    return entry != nullptr || !carries_glibc() ? entry : user_read(ask_by_name("passwd", name));
 }
 
 struct passwd *__wrap_getpwuid(uid_t uid)
 {
     struct passwd *entry = GLIBC(getpwuid)(uid);
-    return entry != NULL || !carries_glibc() ? entry : user_read(ask_by_id("passwd", uid));
+    return entry != nullptr || !carries_glibc() ? entry : user_read(ask_by_id("passwd", uid));
 }
 
 struct group *__wrap_getgrnam(const char *name)
 {
     struct group *entry = GLIBC(getgrnam)(name);
-    return entry != NULL || !carries_glibc() ? entry : group_read(ask_by_name("group", name));
+    return entry != nullptr || !carries_glibc() ? entry : group_read(ask_by_name("group", name));
 }
 
 struct group *__wrap_getgrgid(gid_t gid)
 {
     struct group *entry = GLIBC(getgrgid)(gid);
-    return entry != NULL || !carries_glibc() ? entry : group_read(ask_by_id("group", gid));
+    return entry != nullptr || !carries_glibc() ? entry : group_read(ask_by_id("group", gid));
 }
 
 /* Whether a reentrant glibc lookup, which gave `found` and `error`, found no entry in the files, so that getent must be
  * tried. ENOENT means that the file itself, such as /etc/passwd, is missing. */
 static bool files_lack(const void *found, int error)
 {
-    return found == NULL && (error == 0 || error == ENOENT) && carries_glibc();
+    return found == nullptr && (error == 0 || error == ENOENT) && carries_glibc();
 }
 
 int __wrap_getpwnam_r(const char *name, struct passwd *entry, char *strings, size_t size, struct passwd **found)
@@ -159,7 +159,7 @@ int __wrap_getspnam_r(const char *name, struct spwd *entry, char *strings, size_
         return error;
     }
     FILE *answer = getent_ask("shadow", name);
-    if (answer == NULL) {
+    if (answer == nullptr) {
         return errno;
     }
     error = fgetspent_r(answer, entry, strings, size, found);
@@ -180,7 +180,7 @@ static int groups_read(FILE *answer, const char *user, gid_t primary, gid_t *gro
     char word[16];
     (void)fseek(answer, (long)strlen(user), SEEK_SET); /* skip the name, which may contain spaces */
     while (fscanf(answer, " %15[0-9]", word) == 1) {
-        gid_t gid = (gid_t)strtoul(word, NULL, 10);
+        gid_t gid = (gid_t)strtoul(word, nullptr, 10);
         if (gid != primary && count++ < room) {
             groups[count - 1] = gid;
         }
@@ -194,11 +194,11 @@ static int groups_read(FILE *answer, const char *user, gid_t primary, gid_t *gro
 int __wrap_getgrouplist(const char *user, gid_t primary, gid_t *groups, int *count)
 {
     bool asks = carries_glibc() && !getent_is_redundant("group");
-    FILE *answer = asks ? getent_ask("initgroups", user) : NULL;
-    if (answer == NULL && (!asks || errno == 0)) {
+    FILE *answer = asks ? getent_ask("initgroups", user) : nullptr;
+    if (answer == nullptr && (!asks || errno == 0)) {
         return GLIBC(getgrouplist)(user, primary, groups, count);
     }
-    if (answer == NULL) {
+    if (answer == nullptr) {
         *count = 0;
         return -1;
     }
@@ -215,7 +215,7 @@ int __wrap_initgroups(const char *user, gid_t primary)
     }
     int count = NGROUPS_MAX;
     gid_t *groups = calloc(NGROUPS_MAX, sizeof *groups);
-    bool is_listed = groups != NULL && __wrap_getgrouplist(user, primary, groups, &count) >= 0;
+    bool is_listed = groups != nullptr && __wrap_getgrouplist(user, primary, groups, &count) >= 0;
     int result = is_listed ? setgroups((size_t)count, groups) : -1;
     free(groups);
     return result;
@@ -228,15 +228,15 @@ int __wrap_initgroups(const char *user, gid_t primary)
  * `freeaddrinfo` frees a list node by node. Returns NULL if no address matches `hints`. */
 static struct addrinfo *addresses_read(FILE *answer, const char *service, struct addrinfo hints)
 {
-    struct addrinfo *first = NULL;
+    struct addrinfo *first = nullptr;
     struct addrinfo **end = &first;
     char address[128];
     char previous[sizeof address] = "";
     hints.ai_flags |= AI_NUMERICHOST;
     while (fscanf(answer, "%127s%*[^\n]", address) == 1) {
-        struct addrinfo *more = NULL;
+        struct addrinfo *more = nullptr;
         if (strcmp(address, previous) != 0 && GLIBC(getaddrinfo)(address, service, &hints, &more) == 0) {
-            for (*end = more; *end != NULL;) {
+            for (*end = more; *end != nullptr;) {
                 end = &(*end)->ai_next;
             }
         }
@@ -248,17 +248,17 @@ static struct addrinfo *addresses_read(FILE *answer, const char *service, struct
 int __wrap_getaddrinfo(const char *host, const char *service, const struct addrinfo *hints, struct addrinfo **found)
 {
     int error = GLIBC(getaddrinfo)(host, service, hints, found);
-    const struct addrinfo wanted = hints != NULL ? *hints : (struct addrinfo){0};
+    const struct addrinfo wanted = hints != nullptr ? *hints : (struct addrinfo){0};
     bool is_missing = error == EAI_NONAME || error == EAI_NODATA || error == EAI_AGAIN || error == EAI_FAIL;
-    if (!is_missing || host == NULL || (wanted.ai_flags & AI_NUMERICHOST) != 0 || !carries_glibc() ||
+    if (!is_missing || host == nullptr || (wanted.ai_flags & AI_NUMERICHOST) != 0 || !carries_glibc() ||
         getent_is_redundant("hosts")) {
         return error;
     }
     FILE *answer = getent_ask("ahosts", host);
-    if (answer == NULL) {
+    if (answer == nullptr) {
         return errno == 0 ? error : EAI_AGAIN;
     }
     *found = addresses_read(answer, service, wanted);
     (void)fclose(answer);
-    return *found != NULL ? 0 : error;
+    return *found != nullptr ? 0 : error;
 }

@@ -14,36 +14,36 @@ static bool runs(const char *const *argv)
 
 bool accounts_add_group(const char *name)
 {
-    return getgrnam(name) != NULL || runs((const char *[]){"groupadd", "--system", name, NULL}) ||
-           runs((const char *[]){"addgroup", "-S", name, NULL});
+    return getgrnam(name) != nullptr || runs((const char *[]){"groupadd", "--system", name, nullptr}) ||
+           runs((const char *[]){"addgroup", "-S", name, nullptr});
 }
 
 static bool user_add(const char *name, const char *home)
 {
     const char *shell = access("/usr/sbin/nologin", X_OK) == 0 ? "/usr/sbin/nologin" : "/sbin/nologin";
-    return getpwnam(name) != NULL ||
+    return getpwnam(name) != nullptr ||
            (accounts_add_group(name) &&
-            (runs((const char *[]){"useradd", "--system", "-g", name, "-M", "-d", home, "-s", shell, name, NULL}) ||
-             runs((const char *[]){"adduser", "-S", "-D", "-G", name, "-H", "-h", home, "-s", shell, name, NULL})));
+            (runs((const char *[]){"useradd", "--system", "-g", name, "-M", "-d", home, "-s", shell, name, nullptr}) ||
+             runs((const char *[]){"adduser", "-S", "-D", "-G", name, "-H", "-h", home, "-s", shell, name, nullptr})));
 }
 
 static bool group_join(const char *name)
 {
     const struct group *group = getgrnam("baton");
-    for (size_t i = 0; group != NULL && group->gr_mem[i] != NULL; i++) {
+    for (size_t i = 0; group != nullptr && group->gr_mem[i] != nullptr; i++) {
         if (strcmp(group->gr_mem[i], name) == 0) {
             return true;
         }
     }
-    return runs((const char *[]){"usermod", "-a", "-G", "baton", name, NULL}) ||
-           runs((const char *[]){"addgroup", name, "baton", NULL});
+    return runs((const char *[]){"usermod", "-a", "-G", "baton", name, nullptr}) ||
+           runs((const char *[]){"addgroup", name, "baton", nullptr});
 }
 
 bool accounts_add(struct setup *setup, const char *archive, enum setup_service service)
 {
     const char *name = units_name(service);
     if (runs((const char *[]){"systemd-sysusers", setup_format(setup, "%s/lib/sysusers.d/%s.conf", archive, name),
-                              NULL})) {
+                              nullptr})) {
         return true;
     }
     const char *home = setup_format(setup, "/var/lib/%s", service == SETUP_NODE ? "baton" : name);

@@ -33,7 +33,7 @@ static bool tokens_collide(struct setup *setup, const char *text, const char *li
 {
     const char *all = setup_format(setup, "\n%s", text);
     for (const char *at = lines; *(at += strspn(at, " \t\r\n")) != 0; at += strcspn(at, "\n")) {
-        if (*at != '#' && strstr(all, setup_format(setup, "\n%.*s ", (int)strcspn(at, " \t\r\n"), at)) != NULL) {
+        if (*at != '#' && strstr(all, setup_format(setup, "\n%.*s ", (int)strcspn(at, " \t\r\n"), at)) != nullptr) {
             return true;
         }
     }
@@ -46,8 +46,8 @@ static bool tokens_collide(struct setup *setup, const char *text, const char *li
 static const char *appended_lines(struct setup *setup, const struct setup_file *file, const char *installed)
 {
     bool is_tokens = strcmp(file->name, "tokens") == 0;
-    if (!is_tokens && strstr(file->name, ".env") == NULL) {
-        return NULL;
+    if (!is_tokens && strstr(file->name, ".env") == nullptr) {
+        return nullptr;
     }
     char *prefix = system_require(strdup(installed));
     size_t len = strlen(prefix);
@@ -55,7 +55,7 @@ static const char *appended_lines(struct setup *setup, const struct setup_file *
         prefix[--len] = 0;
     }
     free(prefix);
-    return len == 0 || (is_tokens && tokens_collide(setup, file->text, installed + len)) ? NULL : installed + len;
+    return len == 0 || (is_tokens && tokens_collide(setup, file->text, installed + len)) ? nullptr : installed + len;
 }
 
 /* Whether `text` is a single line and `installed` is the same line, apart from trailing white space. That happens when
@@ -75,13 +75,13 @@ static enum file_state file_compare(struct setup *setup, struct setup_file *file
         return FILE_MISSING;
     }
     const char *installed = setup_read(setup, path);
-    if (installed != NULL) {
+    if (installed != nullptr) {
         bool is_own = is_own_text(setup, file, installed) || is_same_line(installed, file->text);
         const char *appended = is_own ? "" : appended_lines(setup, file, installed);
-        if (appended != NULL && strcmp(installed, setup_format(setup, "%s%s", file->text, appended)) == 0) {
+        if (appended != nullptr && strcmp(installed, setup_format(setup, "%s%s", file->text, appended)) == 0) {
             return FILE_CURRENT;
         }
-        if (appended != NULL && S_ISREG(status.st_mode)) {
+        if (appended != nullptr && S_ISREG(status.st_mode)) {
             file->appended = appended;
             return FILE_OUTDATED;
         }
@@ -95,8 +95,8 @@ static enum file_state file_compare(struct setup *setup, struct setup_file *file
 
 bool install_token_expires(struct setup *setup, const char *tokens, const char *digest)
 {
-    const char *line = tokens != NULL ? strstr(tokens, digest) : NULL;
-    return line != NULL && strstr(setup_format(setup, "%.*s", (int)strcspn(line, "#\n"), line), "expires=") != NULL;
+    const char *line = tokens != nullptr ? strstr(tokens, digest) : nullptr;
+    return line != nullptr && strstr(setup_format(setup, "%.*s", (int)strcspn(line, "#\n"), line), "expires=") != nullptr;
 }
 
 /* Whether the operator's edits to the tokens file would keep a token of an earlier bundle valid, although this bundle
@@ -111,11 +111,11 @@ static bool tokens_keep_revoked(struct setup *setup, const struct setup_file *fi
         }
     }
     const char *kept = file->state == FILE_OUTDATED ? file->appended : setup_read(setup, setup_path(setup, file->name));
-    for (void *at = json_object_iter(issued); kept != NULL && at != NULL; at = json_object_iter_next(issued, at)) {
+    for (void *at = json_object_iter(issued); kept != nullptr && at != nullptr; at = json_object_iter_next(issued, at)) {
         const char *digest = json_object_iter_key(at);
         bool lacks_expiry =
             install_token_expires(setup, file->text, digest) && !install_token_expires(setup, kept, digest);
-        if (strstr(kept, digest) != NULL && (strstr(file->text, digest) == NULL || lacks_expiry)) {
+        if (strstr(kept, digest) != nullptr && (strstr(file->text, digest) == nullptr || lacks_expiry)) {
             return true;
         }
     }
@@ -140,30 +140,30 @@ const struct setup_file *install_find(const struct setup *setup, const char *nam
             return &setup->files[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool install_changes(const struct setup *setup, const char *name)
 {
     const struct setup_file *file = install_find(setup, name);
-    return file != NULL && (file->state == FILE_MISSING || file->state == FILE_OUTDATED);
+    return file != nullptr && (file->state == FILE_MISSING || file->state == FILE_OUTDATED);
 }
 
 bool install_needs_reload(struct setup *setup, const char *name)
 {
     const struct setup_file *file = install_find(setup, name);
     return install_changes(setup, name) ||
-           (file != NULL && file->state != FILE_CONFLICT && field_get(setup_section(setup, "offered"), name) != NULL);
+           (file != nullptr && file->state != FILE_CONFLICT && field_get(setup_section(setup, "offered"), name) != nullptr);
 }
 
 static bool directory_is_empty(const char *path)
 {
     DIR *directory = opendir(path);
-    if (directory == NULL) {
+    if (directory == nullptr) {
         return false;
     }
     bool is_empty = true;
-    for (const struct dirent *entry; is_empty && (entry = readdir(directory)) != NULL;) {
+    for (const struct dirent *entry; is_empty && (entry = readdir(directory)) != nullptr;) {
         const char *name = entry->d_name;
         is_empty = strcmp(name, ".") == 0 || strcmp(name, "..") == 0 || strcmp(name, "lost+found") == 0;
     }
@@ -174,7 +174,7 @@ static bool directory_is_empty(const char *path)
 bool install_directory(struct setup *setup, const char *path, mode_t mode, const char *user)
 {
     mode_t mask = umask(022);
-    for (const char *slash = strchr(path + 1, '/'); slash != NULL && slash[1] != 0; slash = strchr(slash + 1, '/')) {
+    for (const char *slash = strchr(path + 1, '/'); slash != nullptr && slash[1] != 0; slash = strchr(slash + 1, '/')) {
         (void)mkdir(setup_format(setup, "%.*s", (int)(slash - path), path), 0755);
     }
     bool is_new = mkdir(path, mode) == 0;
@@ -182,13 +182,13 @@ bool install_directory(struct setup *setup, const char *path, mode_t mode, const
     if (!is_new && errno != EEXIST) {
         return system_fail("create", path);
     }
-    const struct passwd *owner = setup->is_system && user != NULL && directory_is_empty(path) ? getpwnam(user) : NULL;
-    return owner == NULL || chown(path, owner->pw_uid, owner->pw_gid) == 0 || system_fail("change the owner of", path);
+    const struct passwd *owner = setup->is_system && user != nullptr && directory_is_empty(path) ? getpwnam(user) : nullptr;
+    return owner == nullptr || chown(path, owner->pw_uid, owner->pw_gid) == 0 || system_fail("change the owner of", path);
 }
 
 int install_lock(struct setup *setup, const char *path, mode_t mode)
 {
-    if (!install_directory(setup, path, mode, NULL)) {
+    if (!install_directory(setup, path, mode, nullptr)) {
         return -1;
     }
     int lock = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -206,11 +206,11 @@ int install_lock(struct setup *setup, const char *path, mode_t mode)
  * false. */
 static struct stat file_access(const struct setup *setup, const char *group_name)
 {
-    const struct group *group = setup->is_system && group_name != NULL ? getgrnam(group_name) : NULL;
-    mode_t secret_mode = group != NULL ? 0640 : 0600;
+    const struct group *group = setup->is_system && group_name != nullptr ? getgrnam(group_name) : nullptr;
+    mode_t secret_mode = group != nullptr ? 0640 : 0600;
     return (struct stat){.st_uid = geteuid(),
-                         .st_gid = group != NULL ? group->gr_gid : getegid(),
-                         .st_mode = group_name == NULL ? 0644 : secret_mode};
+                         .st_gid = group != nullptr ? group->gr_gid : getegid(),
+                         .st_mode = group_name == nullptr ? 0644 : secret_mode};
 }
 
 static bool file_repair(const char *path, const struct stat *wanted)
@@ -256,7 +256,7 @@ static bool file_install(struct setup *setup, const struct setup_file *file)
         (void)unlink(offer);
     }
     field_set(setup_section(setup, "files"), file->name, setup_digest(setup, file->text));
-    field_set(setup_section(setup, "pending"), file->name, NULL);
+    field_set(setup_section(setup, "pending"), file->name, nullptr);
     if (file->state == FILE_EDITED) {
         return true;
     }
@@ -269,7 +269,7 @@ static bool data_mark_install(struct setup *setup)
 {
     const char *path = setup_format(setup, "%s/" SETUP_DATA_MARK, setup->data_directory);
     const char *mark = preflight_data_mark(setup);
-    const struct stat public = file_access(setup, NULL);
+    const struct stat public = file_access(setup, nullptr);
     return text_is_same(setup_read(setup, path), mark) ||
            (install_directory(setup, setup->data_directory, 0700, "batond") && system_write(path, mark, &public));
 }
@@ -291,7 +291,7 @@ static bool system_access_prepare(const struct setup *setup)
 static void temporary_files_remove(struct setup *setup)
 {
     glob_t paths = {0};
-    (void)glob(setup_path(setup, ".baton-??????"), 0, NULL, &paths);
+    (void)glob(setup_path(setup, ".baton-??????"), 0, nullptr, &paths);
     for (size_t i = 0; i < paths.gl_pathc; i++) {
         (void)unlink(paths.gl_pathv[i]);
     }
@@ -310,7 +310,7 @@ bool install_files(struct setup *setup)
     }
     temporary_files_remove(setup);
     bool is_done = (!setup->is_system || system_access_prepare(setup)) &&
-                   (setup->self == NULL || data_mark_install(setup)) && install_save_record(setup);
+                   (setup->self == nullptr || data_mark_install(setup)) && install_save_record(setup);
     for (int i = 0; is_done && i < setup->file_count; i++) {
         is_done = file_install(setup, &setup->files[i]);
     }
@@ -330,7 +330,7 @@ bool install_report_edits(struct setup *setup)
             command_say("kept %s, which was edited; to get the bundle's version, delete it and repeat this command",
                         path);
         } else if (setup->files[i].state == FILE_CONFLICT) {
-            bool is_pair = strstr("node.pem node.key", setup->files[i].name) != NULL;
+            bool is_pair = strstr("node.pem node.key", setup->files[i].name) != nullptr;
             command_complain("%s was not updated, because %s was edited. The bundle's version is %s.new: move it into "
                              "place, or merge and delete it. Then repeat this command",
                              path, is_pair ? "the certificate or its key" : "it", path);

@@ -15,9 +15,9 @@ struct membership {
  * without one may have a stale view. */
 static const json_t *cluster_fetch(struct setup *setup)
 {
-    const json_t *cluster = NULL;
+    const json_t *cluster = nullptr;
     const char *at = field_get(setup->record, "endpoints");
-    while (field_get(cluster, "leader") == NULL && at != NULL && (at = strstr(at, "://")) != NULL) {
+    while (field_get(cluster, "leader") == nullptr && at != nullptr && (at = strstr(at, "://")) != nullptr) {
         at += strlen("://");
         const struct bundle_node node = setup_parse_address(setup, at);
         struct probe probe = probe_get(setup, &node, "/cluster", setup_token(setup));
@@ -31,17 +31,17 @@ static const json_t *cluster_fetch(struct setup *setup)
 static bool is_elsewhere(struct setup *setup, const char *name, const char *raft_address)
 {
     const struct bundle_node own = preflight_installed_address(setup, name);
-    if (own.host == NULL) {
+    if (own.host == nullptr) {
         return false;
     }
-    return !text_is_same(raft_address, setup_format(setup, strchr(own.host, ':') != NULL ? "[%s]:%d" : "%s:%d",
+    return !text_is_same(raft_address, setup_format(setup, strchr(own.host, ':') != nullptr ? "[%s]:%d" : "%s:%d",
                                                     own.host, own.raft_port));
 }
 
 static struct membership membership_fetch(struct setup *setup, const char *name)
 {
     const json_t *nodes = json_object_get(cluster_fetch(setup), "nodes");
-    struct membership membership = {.is_known = nodes != NULL};
+    struct membership membership = {.is_known = nodes != nullptr};
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const json_t *node = json_array_get(nodes, i);
         if (!text_is_same(field_get(node, "role"), "voter")) {
@@ -52,7 +52,7 @@ static struct membership membership_fetch(struct setup *setup, const char *name)
             const char *address = field_get(node, "raft");
             membership.is_voter = true;
             membership.is_reachable = is_reachable;
-            membership.moved_to = is_elsewhere(setup, name, address) ? address : NULL;
+            membership.moved_to = is_elsewhere(setup, name, address) ? address : nullptr;
         } else {
             membership.other_voters++;
             membership.other_voters_up += is_reachable;
@@ -80,7 +80,7 @@ static void node_advise(struct setup *setup, const char *name)
         command_complain(
             "warning: %s may still be a voter, but the cluster can't be asked from here: see baton cluster", name);
         removal_advise(name, false);
-    } else if (membership.moved_to != NULL) {
+    } else if (membership.moved_to != nullptr) {
         command_say("%s has moved to %s: never start its old data in %s", name, membership.moved_to,
                     setup->data_directory);
     } else if (!membership.is_voter) {
@@ -105,8 +105,8 @@ static void node_advise(struct setup *setup, const char *name)
 static void host_advise(struct setup *setup)
 {
     const char *holder = preflight_own_holder(setup);
-    holder = holder != NULL ? holder : field_get(env_file_read(setup, "client.env"), "BATON_HOLDER");
-    holder = holder != NULL ? holder : setup_holder(setup, NULL);
+    holder = holder != nullptr ? holder : field_get(env_file_read(setup, "client.env"), "BATON_HOLDER");
+    holder = holder != nullptr ? holder : setup_holder(setup, nullptr);
     command_say("if this job host leaves for good, run as the admin once its agent has stopped:\nbaton host rm %s",
                 env_file_quote(setup, holder));
 }
@@ -114,14 +114,14 @@ static void host_advise(struct setup *setup)
 void leave_advise(struct setup *setup)
 {
     const char *name = field_get(env_file_read(setup, "node.env"), "BATON_NODE");
-    if (name != NULL) {
+    if (name != nullptr) {
         node_advise(setup, name);
     } else if (preflight_has_data(setup)) {
         /* This node was configured by hand, so setup has neither endpoints nor a token to query its cluster with. */
         name = field_get(setup->settings, "BATON_NODE");
         command_complain("warning: this node may still be a voter. If it leaves for good and baton cluster lists it, "
                          "run as the admin: baton member rm %s",
-                         name != NULL ? name : "NODE");
+                         name != nullptr ? name : "NODE");
     }
     if (access(setup_path(setup, "agent.yaml"), F_OK) == 0) {
         host_advise(setup);
@@ -131,7 +131,7 @@ void leave_advise(struct setup *setup)
 bool leave_check_not_moved(struct setup *setup)
 {
     const struct membership membership = membership_fetch(setup, setup->bundle.name);
-    if (membership.moved_to == NULL || !membership.is_reachable) {
+    if (membership.moved_to == nullptr || !membership.is_reachable) {
         return true;
     }
     command_complain("%s already runs at %s, so it was not started here. If it is moving here, turn it off there, copy "

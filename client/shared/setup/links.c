@@ -32,7 +32,7 @@ static bool is_linked(struct setup *setup, const char *command)
 
 void links_add(struct setup *setup)
 {
-    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+    for (size_t i = 0; i < _Countof(commands); i++) {
         const char *link = link_of(setup, commands[i]);
         const char *program = program_of(setup, commands[i]);
         if (access(program, F_OK) == 0 && !is_linked(setup, commands[i]) &&
@@ -45,7 +45,7 @@ void links_add(struct setup *setup)
 
 bool links_remove(struct setup *setup)
 {
-    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+    for (size_t i = 0; i < _Countof(commands); i++) {
         if (is_linked(setup, commands[i]) && !tree_remove(setup, link_of(setup, commands[i]))) {
             return false;
         }
@@ -55,7 +55,7 @@ bool links_remove(struct setup *setup)
 
 bool links_include(struct setup *setup, const char *path)
 {
-    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+    for (size_t i = 0; i < _Countof(commands); i++) {
         if (strcmp(path, link_of(setup, commands[i])) == 0) {
             return is_linked(setup, commands[i]);
         }
@@ -65,11 +65,11 @@ bool links_include(struct setup *setup, const char *path)
 
 const char *links_packaged_program(struct setup *setup)
 {
-    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+    for (size_t i = 0; i < _Countof(commands); i++) {
         struct stat status;
         if (lstat(link_of(setup, commands[i]), &status) == 0 && S_ISREG(status.st_mode)) {
             return link_of(setup, commands[i]);
         }
     }
-    return NULL;
+    return nullptr;
 }

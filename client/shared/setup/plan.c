@@ -23,7 +23,7 @@ static const char agent_yaml[] =
 
 static const char *path_line(struct setup *setup, const char *variable, const char *name)
 {
-    return env_file_line(setup, variable, name == NULL ? NULL : setup_path(setup, name));
+    return env_file_line(setup, variable, name == nullptr ? nullptr : setup_path(setup, name));
 }
 
 static void plan_secret(struct setup *setup, const char *name, const char *secret, const char *group)
@@ -59,7 +59,7 @@ static void plan_action(struct setup *setup, enum setup_service service, const c
 static const char *node_env(struct setup *setup)
 {
     const struct bundle *bundle = &setup->bundle;
-    bool is_joiner = bundle->join_token != NULL;
+    bool is_joiner = bundle->join_token != nullptr;
     return setup_format(
         setup,
         "# Written by batond setup. Your own settings belong in batond.env, which overrides "
@@ -68,8 +68,8 @@ static const char *node_env(struct setup *setup)
         env_file_line(setup, "BATON_MOVED", bundle->moved), path_line(setup, "BATON_CLUSTER_KEY_FILE", "cluster-key"),
         path_line(setup, "BATON_TOKENS", "tokens"), path_line(setup, "BATON_TLS_CA", "ca.pem"),
         path_line(setup, "BATON_TLS_CERT", "node.pem"), path_line(setup, "BATON_TLS_KEY", "node.key"),
-        env_file_line(setup, "BATON_JOIN", is_joiner ? endpoints_without(setup, setup->self) : NULL),
-        path_line(setup, "BATON_JOIN_TOKEN_FILE", is_joiner ? "join-token" : NULL));
+        env_file_line(setup, "BATON_JOIN", is_joiner ? endpoints_without(setup, setup->self) : nullptr),
+        path_line(setup, "BATON_JOIN_TOKEN_FILE", is_joiner ? "join-token" : nullptr));
 }
 
 static void plan_node(struct setup *setup)
@@ -87,13 +87,13 @@ static void plan_node(struct setup *setup)
     (void)install_add(setup, "cluster-key", bundle->cluster_key, "batond");
     (void)install_add(setup, "tokens", bundle->tokens, "batond");
     if (!preflight_has_data(setup)) {
-        field_set(setup->record, "joined", NULL);
+        field_set(setup->record, "joined", nullptr);
     }
-    if (bundle->join_token != NULL && field_get(setup->record, "joined") == NULL) {
+    if (bundle->join_token != nullptr && field_get(setup->record, "joined") == nullptr) {
         plan_secret(setup, "join-token", bundle->join_token, "batond");
     }
     /* node.env comes last among the node's files, because the unit can start as soon as that file exists. */
-    (void)install_add(setup, "node.env", node_env(setup), NULL);
+    (void)install_add(setup, "node.env", node_env(setup), nullptr);
     bool must_restart = preflight_moves_node(setup) ||
                         text_is_same(field_get(setup_section(setup, "actions"), units_name(SETUP_NODE)), "restart");
     if (must_restart || install_needs_reload(setup, "node.pem") || install_needs_reload(setup, "tokens")) {
@@ -102,7 +102,7 @@ static void plan_node(struct setup *setup)
     /* A node that is still waiting to bootstrap the cluster must be restarted to use a changed node.env, because it
      * reads BATON_JOIN and BATON_MOVED only at its start. */
     if (install_find(setup, "node.env")->state == FILE_OUTDATED &&
-        text_is_same(field_get(probe_get(setup, setup->self, "/health", NULL).body, "role"), "founding")) {
+        text_is_same(field_get(probe_get(setup, setup->self, "/health", nullptr).body, "role"), "founding")) {
         plan_action(setup, SETUP_NODE, "restart");
     }
 }
@@ -113,39 +113,39 @@ static void plan_node(struct setup *setup)
 static void plan_client(struct setup *setup)
 {
     const struct bundle *bundle = &setup->bundle;
-    if (bundle->kind != BUNDLE_NODE || field_get(setup->record, "host") == NULL) {
+    if (bundle->kind != BUNDLE_NODE || field_get(setup->record, "host") == nullptr) {
         plan_secret(setup, setup_token_name(setup), bundle->token, "baton");
     }
     const char *holder = field_get(setup->record, "holder");
-    const char *token_file = field_get(setup->record, "admin") != NULL ? "admin-token" : "client-token";
+    const char *token_file = field_get(setup->record, "admin") != nullptr ? "admin-token" : "client-token";
     const char *text = setup_format(setup, "# Written by setup. Flags and variables override it.\n%s",
                                     connection_lines(setup, token_file, holder));
-    (void)install_add(setup, "client.env", text, NULL);
+    (void)install_add(setup, "client.env", text, nullptr);
     if (install_needs_reload(setup, "client.env")) {
         plan_action(setup, SETUP_AGENT, "reload");
     }
     struct stat status;
     if (bundle->kind == BUNDLE_HOST && !setup->is_per_user && lstat(setup_path(setup, "agent.yaml"), &status) != 0) {
-        (void)install_add(setup, "agent.yaml", agent_yaml, NULL);
+        (void)install_add(setup, "agent.yaml", agent_yaml, nullptr);
     }
 }
 
 static void plan_notifier(struct setup *setup)
 {
     const json_t *given = json_object_get(setup->record, "receiver");
-    const char *webhook = given != NULL ? field_get(given, "webhook") : setup->bundle.webhook;
-    const char *command = given != NULL ? field_get(given, "command") : setup->bundle.notify_command;
-    if (webhook == NULL && command == NULL) {
+    const char *webhook = given != nullptr ? field_get(given, "webhook") : setup->bundle.webhook;
+    const char *command = given != nullptr ? field_get(given, "command") : setup->bundle.notify_command;
+    if (webhook == nullptr && command == nullptr) {
         return;
     }
-    if (webhook != NULL) {
+    if (webhook != nullptr) {
         plan_secret(setup, "webhook", webhook, "baton-notify");
     }
     const char *text = setup_format(setup,
                                     "# Written by setup. The cluster and the token are in client.env; `baton notify "
                                     "--help` lists more settings.\n%s%s%s",
                                     path_line(setup, "BATON_CLIENT_CONFIG", "client.env"),
-                                    path_line(setup, "BATON_NOTIFY_WEBHOOK_FILE", webhook != NULL ? "webhook" : NULL),
+                                    path_line(setup, "BATON_NOTIFY_WEBHOOK_FILE", webhook != nullptr ? "webhook" : nullptr),
                                     env_file_line(setup, "BATON_NOTIFY_COMMAND", command));
     (void)install_add(setup, "notify.env", text, "baton-notify");
 }
@@ -154,23 +154,23 @@ static bool receiver_remember(struct setup *setup)
 {
     const char *file = setup->request->webhook_file;
     const char *command = setup->request->notify_command;
-    if (file == NULL && command == NULL) {
+    if (file == nullptr && command == nullptr) {
         return true;
     }
     char url[SECRET_BYTES_MAX + 1] = "";
-    const char *fault = NULL;
+    const char *fault = nullptr;
     if (setup->is_per_user) {
         fault = "a per-user setup starts no notifier: give the receiver to the setup of a node or job host, as root";
-    } else if (command != NULL && (command[0] == 0 || setup_keep(setup, json_string(command)) == NULL)) {
+    } else if (command != nullptr && (command[0] == 0 || setup_keep(setup, json_string(command)) == nullptr)) {
         fault = "--notify-command needs a shell command, in UTF-8";
-    } else if (file != NULL && !bundle_read_webhook(file, url)) {
+    } else if (file != nullptr && !bundle_read_webhook(file, url)) {
         return false;
     }
-    if (fault != NULL) {
+    if (fault != nullptr) {
         command_complain("%s", fault);
         return false;
     }
-    field_set(setup_section(setup, "receiver"), "webhook", file != NULL ? url : NULL);
+    field_set(setup_section(setup, "receiver"), "webhook", file != nullptr ? url : nullptr);
     field_set(setup_section(setup, "receiver"), "command", command);
     return true;
 }
@@ -192,14 +192,14 @@ static void bundle_remember(struct setup *setup)
     const struct bundle *bundle = &setup->bundle;
     json_int_t serial = (json_int_t)bundle->serial;
     field_set(setup->record, "cluster", setup_cluster(setup));
-    if (bundle->first_ca != NULL) {
+    if (bundle->first_ca != nullptr) {
         (void)json_object_set_new(setup->record, "ca_serial", json_integer(bundle->ca_serial));
     }
     field_set(setup->record, roles[bundle->kind], bundle->name);
     (void)json_object_set_new(setup_section(setup, "serials"), bundle->name, json_integer(serial));
     if (serial >= json_integer_value(json_object_get(setup->record, "serial"))) {
         (void)json_object_set_new(setup->record, "serial", json_integer(serial));
-        field_set(setup->record, "endpoints", endpoints_without(setup, NULL));
+        field_set(setup->record, "endpoints", endpoints_without(setup, nullptr));
         field_set(setup->record, "entries", entries_render(setup));
     }
     if (bundle->kind == BUNDLE_HOST) {
@@ -213,8 +213,8 @@ bool plan_make(struct setup *setup)
         return false;
     }
     bundle_remember(setup);
-    (void)install_add(setup, "ca.pem", setup->bundle.ca, NULL);
-    if (setup->self != NULL) {
+    (void)install_add(setup, "ca.pem", setup->bundle.ca, nullptr);
+    if (setup->self != nullptr) {
         plan_node(setup);
     }
     plan_client(setup);

@@ -18,7 +18,7 @@ enum { CONNECT_MS = 3000, RESPONSE_MS = 8000, RESPONSE_BYTES = 4 << 20 };
 static bool address_print(const struct sockaddr *address, char text[NI_MAXHOST])
 {
     socklen_t len = address->sa_family == AF_INET ? sizeof(struct sockaddr_in) : sizeof(struct sockaddr_in6);
-    return getnameinfo(address, len, text, NI_MAXHOST, NULL, 0, NI_NUMERICHOST) == 0;
+    return getnameinfo(address, len, text, NI_MAXHOST, nullptr, 0, NI_NUMERICHOST) == 0;
 }
 
 /* Whether no interface of this host has `address`. Calling bind is not enough to find out: with ip_nonlocal_bind, which
@@ -32,8 +32,8 @@ static bool address_is_foreign(const struct sockaddr *address)
         return false;
     }
     bool is_foreign = true;
-    for (const struct ifaddrs *at = interfaces; is_foreign && at != NULL; at = at->ifa_next) {
-        is_foreign = at->ifa_addr == NULL || !address_print(at->ifa_addr, own) || strcmp(own, wanted) != 0;
+    for (const struct ifaddrs *at = interfaces; is_foreign && at != nullptr; at = at->ifa_next) {
+        is_foreign = at->ifa_addr == nullptr || !address_print(at->ifa_addr, own) || strcmp(own, wanted) != 0;
     }
     freeifaddrs(interfaces);
     return is_foreign;
@@ -48,7 +48,7 @@ int probe_bind(const char *host, unsigned port)
     if (getaddrinfo(host, service, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, &addresses) != 0) {
         return error;
     }
-    for (const struct addrinfo *at = addresses; at != NULL && error != 0 && error != EADDRINUSE; at = at->ai_next) {
+    for (const struct addrinfo *at = addresses; at != nullptr && error != 0 && error != EADDRINUSE; at = at->ai_next) {
         int handle = address_is_foreign(at->ai_addr) ? -1 : socket(at->ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
         if (handle >= 0) {
             (void)setsockopt(handle, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
@@ -66,11 +66,11 @@ static const char *local_route(struct setup *setup)
 {
     const char *host = probe_bind(setup->self->host, 0) == 0 ? "" : "localhost";
     const char *address = field_get(setup->settings, "BATON_HTTP");
-    const char *port = address != NULL ? strrchr(address, ':') : NULL;
-    if (port != NULL && port != address && strncmp(address, "0.0.0.0:", 8) != 0 && strncmp(address, "[::]:", 5) != 0) {
+    const char *port = address != nullptr ? strrchr(address, ':') : nullptr;
+    if (port != nullptr && port != address && strncmp(address, "0.0.0.0:", 8) != 0 && strncmp(address, "[::]:", 5) != 0) {
         return setup_format(setup, "::%s", address);
     }
-    return setup_format(setup, "::%s%s", host, port != NULL ? port : ":");
+    return setup_format(setup, "::%s%s", host, port != nullptr ? port : ":");
 }
 
 /* Whether the PEM text `b` begins with `a`, ignoring line ends. `b` may continue with a certificate chain. */
@@ -88,11 +88,11 @@ static bool pem_begins(const char *a, const char *b)
 
 static bool serves_other_certificate(CURL *easy, const char *certificate)
 {
-    struct curl_certinfo *chain = NULL;
-    if (curl_easy_getinfo(easy, CURLINFO_CERTINFO, &chain) != CURLE_OK || chain == NULL || chain->num_of_certs < 1) {
+    struct curl_certinfo *chain = nullptr;
+    if (curl_easy_getinfo(easy, CURLINFO_CERTINFO, &chain) != CURLE_OK || chain == nullptr || chain->num_of_certs < 1) {
         return true;
     }
-    for (const struct curl_slist *field = chain->certinfo[0]; field != NULL; field = field->next) {
+    for (const struct curl_slist *field = chain->certinfo[0]; field != nullptr; field = field->next) {
         if (strncmp(field->data, "Cert:", 5) == 0) {
             return !pem_begins(field->data + 5, certificate);
         }
@@ -112,7 +112,7 @@ static const char *response_cause(struct setup *setup, const struct probe *probe
     }
     const char *detail = field_get(probe->body, "detail");
     const char *reason = json_string_value(json_array_get(json_object_get(probe->body, "reasons"), 0));
-    return reason != NULL ? reason : setup_format(setup, "HTTP %ld %s", probe->status, detail != NULL ? detail : "");
+    return reason != nullptr ? reason : setup_format(setup, "HTTP %ld %s", probe->status, detail != nullptr ? detail : "");
 }
 
 static const char *failure_cause(struct setup *setup, const struct trust_failure *failure)
@@ -120,7 +120,7 @@ static const char *failure_cause(struct setup *setup, const struct trust_failure
     char text[512];
     long os_error = 0;
     if (trust_explain(failure, text, sizeof text)) {
-        bool lags = setup->bundle.first_ca != NULL && trust_lacks_issuer(failure);
+        bool lags = setup->bundle.first_ca != nullptr && trust_lacks_issuer(failure);
         return lags ? "it does not use the bundle's CA yet" : setup_format(setup, "%s", text);
     }
     (void)curl_easy_getinfo(failure->easy, CURLINFO_OS_ERRNO, &os_error);
@@ -135,10 +135,10 @@ static struct probe probe_send(struct setup *setup, const char *ca_file, const s
     char *body = system_require(calloc(RESPONSE_BYTES + 1, 1));
     FILE *stream = system_require(fmemopen(body, RESPONSE_BYTES, "w"));
     CURL *easy = system_require(curl_easy_init());
-    struct curl_slist *route = node == setup->self ? system_require(curl_slist_append(NULL, local_route(setup))) : NULL;
+    struct curl_slist *route = node == setup->self ? system_require(curl_slist_append(nullptr, local_route(setup))) : nullptr;
     struct curl_slist *headers =
-        token != NULL ? system_require(curl_slist_append(NULL, setup_format(setup, "Authorization: Bearer %s", token)))
-                      : NULL;
+        token != nullptr ? system_require(curl_slist_append(nullptr, setup_format(setup, "Authorization: Bearer %s", token)))
+                      : nullptr;
     struct trust_failure failure = {.easy = easy, .detail = detail, .ca_file = ca_file};
     const char *url = setup_format(setup, "%s%s", setup_url(setup, node), path);
     bool is_set = trust_only(easy, failure.ca_file) && curl_easy_setopt(easy, CURLOPT_URL, url) == CURLE_OK &&
@@ -149,14 +149,14 @@ static struct probe probe_send(struct setup *setup, const char *ca_file, const s
                   curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)RESPONSE_MS) == CURLE_OK &&
                   curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, detail) == CURLE_OK &&
                   curl_easy_setopt(easy, CURLOPT_WRITEDATA, stream) == CURLE_OK &&
-                  (route == NULL || curl_easy_setopt(easy, CURLOPT_CERTINFO, 1L) == CURLE_OK);
+                  (route == nullptr || curl_easy_setopt(easy, CURLOPT_CERTINFO, 1L) == CURLE_OK);
     failure.code = is_set ? curl_easy_perform(easy) : CURLE_FAILED_INIT;
     (void)fclose(stream);
     struct probe probe = {.is_refused = failure.code == CURLE_COULDNT_CONNECT};
     if (failure.code == CURLE_OK) {
         (void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &probe.status);
-        probe.body = setup_keep(setup, json_loads(body, 0, NULL));
-        probe.has_other_certificate = route != NULL && serves_other_certificate(easy, setup->bundle.certificate);
+        probe.body = setup_keep(setup, json_loads(body, 0, nullptr));
+        probe.has_other_certificate = route != nullptr && serves_other_certificate(easy, setup->bundle.certificate);
     }
     probe.cause = failure.code == CURLE_OK ? response_cause(setup, &probe) : failure_cause(setup, &failure);
     curl_easy_cleanup(easy);
@@ -184,7 +184,7 @@ struct probe probe_get_with_new_ca(struct setup *setup, const struct bundle_node
 
 const char *probe_escape(struct setup *setup, const char *text)
 {
-    char *escaped = system_require(curl_easy_escape(NULL, text, 0));
+    char *escaped = system_require(curl_easy_escape(nullptr, text, 0));
     const char *kept = setup_format(setup, "%s", escaped);
     curl_free(escaped);
     return kept;

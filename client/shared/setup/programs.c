@@ -69,7 +69,7 @@ static const char *target_of(const struct programs *programs, const char *file)
 
 static bool is_of_server(const char *file)
 {
-    return strstr(file, "batond") != NULL || strcmp(file, SERVER) == 0;
+    return strstr(file, "batond") != nullptr || strcmp(file, SERVER) == 0;
 }
 
 static bool is_of_guard(const char *file)
@@ -81,7 +81,7 @@ static bool is_of_guard(const char *file)
 static bool is_ours(const char *file)
 {
     return is_of_guard(file) ||
-           (strstr(file, "baton") != NULL && strstr(file, "..") == NULL && strcmp(file, MANIFEST) != 0);
+           (strstr(file, "baton") != nullptr && strstr(file, "..") == nullptr && strcmp(file, MANIFEST) != 0);
 }
 
 /* ---- checks before an installation ---- */
@@ -102,7 +102,7 @@ static unsigned machine_of(const char *path)
 static bool program_runs(const char *path)
 {
     FILE *output = system_require(fdopen(memfd_create("version", MFD_CLOEXEC), "w"));
-    int code = system_run_into((const char *[]){path, "--version", NULL}, output);
+    int code = system_run_into((const char *[]){path, "--version", nullptr}, output);
     (void)fclose(output);
     return code == 0;
 }
@@ -111,22 +111,22 @@ static bool program_runs(const char *path)
  * disk, tar leaves the remaining files empty, and systemd would treat an empty unit file as a masked unit. */
 static const char *missing_part(const struct programs *programs)
 {
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+    for (size_t i = 0; i < _Countof(parts); i++) {
         const char *path = source_of(programs, parts[i]);
         struct stat status;
         if ((programs->has_server || !is_of_server(parts[i])) &&
             (stat(path, &status) != 0 || (S_ISREG(status.st_mode) && status.st_size == 0) ||
-             (strstr(parts[i], "bin/") != NULL && !program_runs(path)))) {
+             (strstr(parts[i], "bin/") != nullptr && !program_runs(path)))) {
             return path;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool archive_check(const struct programs *programs)
 {
     const char *packaged = links_packaged_program(programs->setup);
-    if (packaged != NULL) {
+    if (packaged != nullptr) {
         command_complain("%s is installed, and the archive would hide it. Run that program's setup, and upgrade its "
                          "package. Or remove the packages baton and batond first, which keeps settings and data",
                          packaged);
@@ -139,16 +139,16 @@ static bool archive_check(const struct programs *programs)
         return false;
     }
     const char *missing = missing_part(programs);
-    if (missing != NULL) {
+    if (missing != nullptr) {
         command_complain("%s is missing, empty or does not run: unpack the archive again", missing);
     }
-    return missing == NULL;
+    return missing == nullptr;
 }
 
 static bool version_check(const struct programs *programs)
 {
     const char *installed = field_get(programs->manifest, "version");
-    if (installed == NULL || strverscmp(installed, BATON_VERSION) <= 0 || programs->setup->request->may_downgrade) {
+    if (installed == nullptr || strverscmp(installed, BATON_VERSION) <= 0 || programs->setup->request->may_downgrade) {
         return true;
     }
     command_complain("this archive has version " BATON_VERSION ", but %s is installed in %s: run the installed "
@@ -170,7 +170,7 @@ static json_t *manifest_section(json_t *manifest, const char *key)
 /* Loads the manifest. If it is missing or damaged, starts with an empty one, which the installation fills again. */
 static void manifest_load(struct programs *programs)
 {
-    json_t *manifest = setup_keep(programs->setup, json_load_file(target_of(programs, MANIFEST), 0, NULL));
+    json_t *manifest = setup_keep(programs->setup, json_load_file(target_of(programs, MANIFEST), 0, nullptr));
     programs->manifest =
         json_is_object(manifest) ? manifest : system_require(setup_keep(programs->setup, json_object()));
     programs->files = manifest_section(programs->manifest, "files");
@@ -194,11 +194,11 @@ static void files_find(struct programs *programs, const char *file)
     if (is_of_server(file) && !programs->has_server) {
         return;
     }
-    json_t *names = strcmp(file, SERVER) == 0 ? NULL : tree_names(programs->setup, source_of(programs, file));
-    for (void *at = json_object_iter(names); at != NULL; at = json_object_iter_next(names, at)) {
+    json_t *names = strcmp(file, SERVER) == 0 ? nullptr : tree_names(programs->setup, source_of(programs, file));
+    for (void *at = json_object_iter(names); at != nullptr; at = json_object_iter_next(names, at)) {
         files_find(programs, setup_format(programs->setup, "%s/%s", file, json_object_iter_key(at)));
     }
-    if (names == NULL && is_ours(file)) {
+    if (names == nullptr && is_ours(file)) {
         field_set(programs->wanted, file, "");
         /* If the new archive was unpacked over the installation, source and target are the same file. Only the version
          * in the manifest then shows that the file has changed. */
@@ -216,10 +216,10 @@ static void guard_find(struct programs *programs)
     const char *target = target_of(programs, GUARD);
     const char *offered = setup_read(programs->setup, source_of(programs, GUARD));
     const char *present = setup_read(programs->setup, target);
-    if (offered == NULL) {
+    if (offered == nullptr) {
         return;
     }
-    if (present != NULL && !text_is_same(present, offered) && json_object_get(programs->files, GUARD) == NULL) {
+    if (present != nullptr && !text_is_same(present, offered) && json_object_get(programs->files, GUARD) == nullptr) {
         command_say("kept your own %s: to get this release's, delete it and repeat this command", target);
         return;
     }
@@ -232,9 +232,9 @@ static void guard_find(struct programs *programs)
 static bool files_prune(struct programs *programs)
 {
     json_t *files = system_require(setup_keep(programs->setup, json_copy(programs->files)));
-    for (void *at = json_object_iter(files); at != NULL; at = json_object_iter_next(files, at)) {
+    for (void *at = json_object_iter(files); at != nullptr; at = json_object_iter_next(files, at)) {
         const char *file = json_object_iter_key(at);
-        bool is_wanted = json_object_get(programs->wanted, file) != NULL;
+        bool is_wanted = json_object_get(programs->wanted, file) != nullptr;
         if (!is_ours(file)) {
             continue;
         }
@@ -243,12 +243,12 @@ static bool files_prune(struct programs *programs)
             return false;
         }
         const char *own = strstr(file, "baton");
-        for (const char *end = file + strlen(file); !is_wanted && own != NULL && end > own; end--) {
+        for (const char *end = file + strlen(file); !is_wanted && own != nullptr && end > own; end--) {
             if (*end == '/') {
                 (void)rmdir(target_of(programs, setup_format(programs->setup, "%.*s", (int)(end - file), file)));
             }
         }
-        field_set(programs->files, file, is_wanted ? "" : NULL);
+        field_set(programs->files, file, is_wanted ? "" : nullptr);
     }
     return true;
 }
@@ -261,12 +261,12 @@ static bool has_failed(struct setup *setup, const char *unit)
 static void restarts_plan(struct programs *programs)
 {
     json_t *changed = programs->changed;
-    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
+    for (size_t i = 0; i < _Countof(units); i++) {
         if (has_failed(programs->setup, units[i]) &&
             strcmp(units_show(programs->setup, units[i], "LoadState"), "not-found") == 0) {
             continue; /* a failed unit without a file is left over from a removed installation */
         }
-        for (void *at = json_object_iter(changed); at != NULL; at = json_object_iter_next(changed, at)) {
+        for (void *at = json_object_iter(changed); at != nullptr; at = json_object_iter_next(changed, at)) {
             const char *file = json_object_iter_key(at);
             bool is_of_service = strncmp(file, "share/", strlen("share/")) != 0 && !is_of_guard(file);
             if (is_of_service && is_of_server(file) == is_of_server(units[i])) {
@@ -282,7 +282,7 @@ static bool files_replace(struct programs *programs)
     struct setup *setup = programs->setup;
     json_t *changed = programs->changed;
     bool is_done = true;
-    for (void *at = json_object_iter(changed); is_done && at != NULL; at = json_object_iter_next(changed, at)) {
+    for (void *at = json_object_iter(changed); is_done && at != nullptr; at = json_object_iter_next(changed, at)) {
         const char *file = json_object_iter_key(at);
         is_done = tree_stage(setup, source_of(programs, file), target_of(programs, file));
     }
@@ -291,12 +291,12 @@ static bool files_replace(struct programs *programs)
     field_set(programs->manifest, "version", BATON_VERSION);
     is_done = is_done && manifest_save(programs);
     bool has_selinux = setup->is_system && access("/sys/fs/selinux/enforce", F_OK) == 0;
-    for (void *at = json_object_iter(changed); at != NULL; at = json_object_iter_next(changed, at)) {
+    for (void *at = json_object_iter(changed); at != nullptr; at = json_object_iter_next(changed, at)) {
         const char *target = target_of(programs, json_object_iter_key(at));
         is_done = is_done && tree_commit(setup, target);
         (void)tree_discard(setup, target);
         if (is_done && has_selinux) { /* a unit file in a new directory has inherited the SELinux label of libraries */
-            (void)system_run((const char *[]){"restorecon", "-R", target, NULL});
+            (void)system_run((const char *[]){"restorecon", "-R", target, nullptr});
         }
     }
     return is_done && files_prune(programs) && manifest_save(programs);
@@ -315,7 +315,7 @@ static bool users_add(const struct programs *programs)
 static bool units_reload(const struct setup *setup)
 {
     return !setup->is_system || !system_has_systemd() ||
-           system_run((const char *[]){"systemctl", "daemon-reload", NULL}) == 0;
+           system_run((const char *[]){"systemctl", "daemon-reload", nullptr}) == 0;
 }
 
 /* Whether `command`, an ExecStart as systemctl shows it, runs one of the archive's installed programs. The command may
@@ -325,7 +325,7 @@ static bool runs_installed(struct setup *setup, const char *command)
 {
     char path[64] = "";
     (void)sscanf(command, "{ path=%63s", path);
-    return strstr(command, SYSTEM_PREFIX "/") != NULL || links_include(setup, path);
+    return strstr(command, SYSTEM_PREFIX "/") != nullptr || links_include(setup, path);
 }
 
 static bool units_restart(struct programs *programs)
@@ -336,18 +336,18 @@ static bool units_restart(struct programs *programs)
         return false;
     }
     bool is_done = true;
-    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
+    for (size_t i = 0; i < _Countof(units); i++) {
         const char *command = units_show(setup, units[i], "ExecStart");
         if (command[0] != 0 && !runs_installed(setup, command)) {
             command_complain("warning: %s runs a program outside " SYSTEM_PREFIX ": correct the ExecStart that "
                              "systemctl cat %s shows",
                              units[i], units[i]);
-            field_set(programs->restarts, units[i], NULL);
+            field_set(programs->restarts, units[i], nullptr);
         }
         const char *mark = field_get(programs->restarts, units[i]);
-        enum restart_result result = mark != NULL ? restart_unit(setup, units[i], mark) : RESTART_DONE;
+        enum restart_result result = mark != nullptr ? restart_unit(setup, units[i], mark) : RESTART_DONE;
         if (result == RESTART_DONE) {
-            field_set(programs->restarts, units[i], NULL);
+            field_set(programs->restarts, units[i], nullptr);
         }
         is_done = is_done && result != RESTART_FAILED;
     }
@@ -356,7 +356,7 @@ static bool units_restart(struct programs *programs)
 
 static bool is_of_archive(struct setup *setup, const char *unit)
 {
-    return strstr(units_show(setup, unit, "FragmentPath"), SYSTEM_PREFIX "/") != NULL ||
+    return strstr(units_show(setup, unit, "FragmentPath"), SYSTEM_PREFIX "/") != nullptr ||
            runs_installed(setup, units_show(setup, unit, "ExecStart"));
 }
 
@@ -367,12 +367,12 @@ static bool units_disable(struct setup *setup)
         if (!is_of_archive(setup, unit)) {
             continue;
         }
-        if (system_run((const char *[]){"systemctl", "--quiet", "disable", "--now", unit, NULL}) != 0) {
+        if (system_run((const char *[]){"systemctl", "--quiet", "disable", "--now", unit, nullptr}) != 0) {
             command_complain("can't stop %s: correct the cause, and repeat this command", unit);
             return false;
         }
         if (has_failed(setup, unit)) { /* otherwise systemd would still list the unit after its file is gone */
-            (void)system_run((const char *[]){"systemctl", "--quiet", "reset-failed", unit, NULL});
+            (void)system_run((const char *[]){"systemctl", "--quiet", "reset-failed", unit, nullptr});
         }
     }
     return true;
@@ -390,7 +390,7 @@ static void sandbox_stop(struct setup *setup)
             "warning: jobs of baton-agent may still be running. Once they have ended, run: systemctl stop " SANDBOX);
         return;
     }
-    (void)system_run((const char *[]){"systemctl", "--quiet", "stop", SANDBOX, NULL});
+    (void)system_run((const char *[]){"systemctl", "--quiet", "stop", SANDBOX, nullptr});
 }
 
 /* ---- installation and removal ---- */
@@ -401,11 +401,11 @@ static int archive_install(struct programs *programs)
     if (!version_check(programs) || !users_add(programs)) {
         return EXIT_REFUSED;
     }
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+    for (size_t i = 0; i < _Countof(parts); i++) {
         files_find(programs, parts[i]);
     }
     guard_find(programs);
-    bool is_upgrade = field_get(programs->manifest, "version") != NULL;
+    bool is_upgrade = field_get(programs->manifest, "version") != nullptr;
     if (!files_replace(programs)) {
         return EXIT_OUTPUT;
     }
@@ -430,7 +430,7 @@ static int archive_remove(struct programs *programs)
         return EXIT_REFUSED;
     }
     sandbox_stop(setup);
-    for (size_t i = 0; field_get(programs->manifest, "version") == NULL && i < sizeof parts / sizeof parts[0]; i++) {
+    for (size_t i = 0; field_get(programs->manifest, "version") == nullptr && i < _Countof(parts); i++) {
         field_set(programs->files, parts[i], ""); /* the manifest is damaged, so remove every known part */
     }
     if (!links_remove(setup) || !files_prune(programs) || !tree_remove(setup, target_of(programs, MANIFEST))) {
@@ -451,7 +451,7 @@ static struct programs programs_of(struct setup *setup)
     char archive[PATH_MAX];
     struct programs programs = {
         .setup = setup,
-        .archive = system_find_archive(archive) ? setup_format(setup, "%s", archive) : NULL,
+        .archive = system_find_archive(archive) ? setup_format(setup, "%s", archive) : nullptr,
         .prefix = setup_format(setup, "%s" SYSTEM_PREFIX, setup->root),
         .wanted = system_require(setup_keep(setup, json_object())),
         .changed = system_require(setup_keep(setup, json_object())),
@@ -470,16 +470,16 @@ bool programs_have_archive(struct setup *setup)
 {
     const struct programs programs = programs_of(setup);
     bool may_install = setup->root[0] != 0 || geteuid() == 0;
-    if (programs.archive != NULL && !may_install && access(target_of(&programs, "bin/baton"), F_OK) != 0) {
+    if (programs.archive != nullptr && !may_install && access(target_of(&programs, "bin/baton"), F_OK) != 0) {
         command_say("baton itself is not installed: copy %s to a directory in your PATH, or run as root: %s setup",
                     source_of(&programs, "bin/baton"), env_file_quote(setup, source_of(&programs, "baton")));
     }
-    if (programs.archive == NULL && programs_are_installed(setup) && links_packaged_program(setup) != NULL) {
+    if (programs.archive == nullptr && programs_are_installed(setup) && links_packaged_program(setup) != nullptr) {
         command_complain("warning: the archive's installation in %s hides %s: remove the package, or run as root: "
                          "baton setup --uninstall",
                          programs.prefix, links_packaged_program(setup));
     }
-    return programs.archive != NULL && may_install;
+    return programs.archive != nullptr && may_install;
 }
 
 int programs_change(const struct setup *setup, bool *has_restarted)

@@ -19,7 +19,7 @@ static bool restart_leaves_jobs(struct setup *setup, const char *unit)
 {
     const char *signal = units_show(setup, unit, "RestartKillSignal");
     signal = signal[0] != 0 ? signal : units_show(setup, unit, "KillSignal");
-    return has(setup, unit, "KillMode", "process") && strtol(signal, NULL, 10) == SIGUSR1;
+    return has(setup, unit, "KillMode", "process") && strtol(signal, nullptr, 10) == SIGUSR1;
 }
 
 /* Whether the agent in `unit` runs no jobs, which is so if the unit's control group has at most one process. */
@@ -27,13 +27,13 @@ static bool is_idle(struct setup *setup, const char *unit)
 {
     const char *group = units_show(setup, unit, "ControlGroup");
     FILE *file = fopen(setup_format(setup, "/sys/fs/cgroup%s/cgroup.procs", group), "re");
-    file = file != NULL ? file : fopen(setup_format(setup, "/sys/fs/cgroup/systemd%s/cgroup.procs", group), "re");
-    if (file == NULL) {
+    file = file != nullptr ? file : fopen(setup_format(setup, "/sys/fs/cgroup/systemd%s/cgroup.procs", group), "re");
+    if (file == nullptr) {
         return false;
     }
     char line[32];
     int count = 0;
-    while (fgets(line, sizeof line, file) != NULL) {
+    while (fgets(line, sizeof line, file) != nullptr) {
         count++;
     }
     (void)fclose(file);
@@ -58,8 +58,8 @@ enum restart_result restart_unit(struct setup *setup, const char *unit, const ch
                     unit);
         return RESTART_DEFERRED;
     }
-    (void)system_run((const char *[]){"systemctl", "--quiet", "reset-failed", unit, NULL});
-    if (system_run((const char *[]){"systemctl", "--quiet", "restart", unit, NULL}) == 0) {
+    (void)system_run((const char *[]){"systemctl", "--quiet", "reset-failed", unit, nullptr});
+    if (system_run((const char *[]){"systemctl", "--quiet", "restart", unit, nullptr}) == 0) {
         (void)sleep(1); /* systemd reports success before the program has read its files */
         if (has(setup, unit, "SubState", "running")) {
             command_say("restarted %s", unit);

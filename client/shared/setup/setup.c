@@ -28,7 +28,7 @@ static int destination_choose(struct setup *setup)
         return EXIT_USAGE;
     }
     setup->is_per_user =
-        bundle->kind == BUNDLE_ADMIN || (bundle->kind == BUNDLE_HOST && geteuid() != 0 && request->root == NULL);
+        bundle->kind == BUNDLE_ADMIN || (bundle->kind == BUNDLE_HOST && geteuid() != 0 && request->root == nullptr);
     if (!setup_locate(setup, request->root)) {
         return EXIT_USAGE;
     }
@@ -44,9 +44,9 @@ static void settings_load(struct setup *setup)
     setup->settings = env_file_of_unit(setup, SETUP_NODE);
     (void)json_object_update(setup->settings, env_file_read(setup, "batond.env"));
     const char *data = field_get(setup->settings, "BATON_DATA_DIR");
-    data = data != NULL ? data : field_get(env_file_read(setup, "node.env"), "BATON_DATA_DIR");
-    data = data != NULL || units_has(setup, SETUP_NODE) ? data : getenv("BATON_DATA_DIR");
-    setup->data_directory = data != NULL ? data : setup_format(setup, "%s/var/lib/baton", setup->root);
+    data = data != nullptr ? data : field_get(env_file_read(setup, "node.env"), "BATON_DATA_DIR");
+    data = data != nullptr || units_has(setup, SETUP_NODE) ? data : getenv("BATON_DATA_DIR");
+    setup->data_directory = data != nullptr ? data : setup_format(setup, "%s/var/lib/baton", setup->root);
 }
 
 static bool node_load(struct setup *setup)
@@ -66,7 +66,7 @@ static bool record_load(struct setup *setup)
     if (access(path, R_OK) != 0 && errno != ENOENT) {
         return system_fail("read", path);
     }
-    setup->old_record = setup_keep(setup, access(path, F_OK) == 0 ? json_load_file(path, 0, NULL) : json_object());
+    setup->old_record = setup_keep(setup, access(path, F_OK) == 0 ? json_load_file(path, 0, nullptr) : json_object());
     if (!json_is_object(setup->old_record)) {
         command_complain("%s is damaged: delete it, and repeat this command", path);
         return false;
@@ -98,14 +98,14 @@ static int setup_apply(struct setup *setup)
 {
     /* If the holder changes, stop the agent first, because a running agent would send the new token with its old
      * holder. `verify_client` below starts the agent again. */
-    const char *old_holder = has_bound_holder(setup) ? NULL : preflight_replaced_holder(setup);
-    if (old_holder != NULL && !units_stop(setup, SETUP_AGENT)) {
+    const char *old_holder = has_bound_holder(setup) ? nullptr : preflight_replaced_holder(setup);
+    if (old_holder != nullptr && !units_stop(setup, SETUP_AGENT)) {
         return EXIT_REFUSED;
     }
     if (!install_files(setup)) {
         return EXIT_OUTPUT;
     }
-    if (old_holder != NULL) {
+    if (old_holder != nullptr) {
         command_complain("warning: this host was %s and is now %s, a name that no other host may use. If baton hosts "
                          "lists the old name, run as the admin: baton host rm %s",
                          old_holder, setup->bundle.holder, old_holder);
@@ -123,11 +123,11 @@ static int setup_apply(struct setup *setup)
     if (setup->is_per_user && setup->root[0] == 0 && geteuid() == 0 && access("/etc/baton/client.env", F_OK) == 0) {
         command_complain("warning: root's cron lines now use the admin's token instead of this host's");
     }
-    if (getenv("BATON_ENDPOINT") != NULL) {
+    if (getenv("BATON_ENDPOINT") != nullptr) {
         command_complain("warning: BATON_ENDPOINT is set and overrides the installed endpoints: unset it");
     }
     int notifier_code = verify_notifier(setup);
-    int code = setup->self != NULL ? verify_node(setup) : verify_client(setup);
+    int code = setup->self != nullptr ? verify_node(setup) : verify_client(setup);
     if (code != EXIT_DONE) {
         return code;
     }
@@ -165,8 +165,8 @@ static int setup_without_bundle(struct setup *setup)
 {
     const struct setup_request *request = setup->request;
     char archive[PATH_MAX];
-    if (!request->is_uninstall && (!system_find_archive(archive) || request->webhook_file != NULL ||
-                                   request->notify_command != NULL || request->is_behind_nat)) {
+    if (!request->is_uninstall && (!system_find_archive(archive) || request->webhook_file != nullptr ||
+                                   request->notify_command != nullptr || request->is_behind_nat)) {
         command_complain("give one bundle, as in: %s. Only the setup of an unpacked archive works without one, to "
                          "install or upgrade the programs",
                          request->is_batond ? "batond setup n1.bundle" : "baton setup hosts.bundle");
@@ -181,7 +181,7 @@ static int setup_without_bundle(struct setup *setup)
         return EXIT_DENIED;
     }
     if (request->is_uninstall) { /* damaged settings must not prevent the uninstall, so errors are ignored */
-        setup->record = setup_keep(setup, json_load_file(setup_path(setup, "setup.state"), 0, NULL));
+        setup->record = setup_keep(setup, json_load_file(setup_path(setup, "setup.state"), 0, nullptr));
         settings_load(setup);
         leave_advise(setup);
     }
@@ -203,18 +203,18 @@ int setup_run(const struct setup_request *request)
     struct setup setup;
     setup_init(&setup, request->is_batond);
     setup.request = request;
-    setup.began_s = time(NULL);
+    setup.began_s = time(nullptr);
     setup.wait_ms = WAIT_MS;
-    (void)setvbuf(stdout, NULL, _IOLBF, 0);
+    (void)setvbuf(stdout, nullptr, _IOLBF, 0);
     (void)signal(SIGPIPE, SIG_IGN);
     /* After `su` without `-`, PATH lacks the sbin folders, which have the tools that create users. */
     const char *path = getenv("PATH");
-    (void)setenv("PATH", setup_format(&setup, "%s:/usr/sbin:/sbin", path != NULL ? path : "/usr/bin:/bin"), 1);
+    (void)setenv("PATH", setup_format(&setup, "%s:/usr/sbin:/sbin", path != nullptr ? path : "/usr/bin:/bin"), 1);
     int code = EXIT_REFUSED;
-    if (request->wait != NULL && !duration_parse(request->wait, &setup.wait_ms)) {
+    if (request->wait != nullptr && !duration_parse(request->wait, &setup.wait_ms)) {
         command_complain("--wait takes a duration, such as " DURATION_FORMS);
         code = EXIT_USAGE;
-    } else if (request->file == NULL) {
+    } else if (request->file == nullptr) {
         code = setup_without_bundle(&setup);
     } else if (request->is_uninstall) {
         command_complain("--uninstall takes no bundle");

@@ -16,9 +16,9 @@ enum { CHUNK_BYTES = 32 << 10, RENAME_SWAP = 2 /* RENAME_EXCHANGE, which musl la
 json_t *tree_names(struct setup *setup, const char *path)
 {
     struct dirent **entries;
-    int count = scandir(path, &entries, NULL, alphasort);
+    int count = scandir(path, &entries, nullptr, alphasort);
     if (count < 0) {
-        return NULL;
+        return nullptr;
     }
     json_t *names = system_require(setup_keep(setup, json_object()));
     for (int i = 0; i < count; i++) {
@@ -64,7 +64,7 @@ bool tree_is_same(struct setup *setup, const char *source, const char *target)
     }
     json_t *names = tree_names(setup, source);
     bool is_same = json_equal(names, tree_names(setup, target));
-    for (void *at = json_object_iter(names); is_same && at != NULL; at = json_object_iter_next(names, at)) {
+    for (void *at = json_object_iter(names); is_same && at != nullptr; at = json_object_iter_next(names, at)) {
         const char *name = json_object_iter_key(at);
         is_same =
             tree_is_same(setup, setup_format(setup, "%s/%s", source, name), setup_format(setup, "%s/%s", target, name));
@@ -75,13 +75,13 @@ bool tree_is_same(struct setup *setup, const char *source, const char *target)
 static bool file_copy(const char *source, const char *target, mode_t mode)
 {
     FILE *in = fopen(source, "rbe");
-    if (in == NULL) {
+    if (in == nullptr) {
         return system_fail("read", source);
     }
     int file = open(target, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
-    FILE *out = file < 0 ? NULL : system_require(fdopen(file, "wb"));
+    FILE *out = file < 0 ? nullptr : system_require(fdopen(file, "wb"));
     char chunk[CHUNK_BYTES];
-    bool is_copied = out != NULL;
+    bool is_copied = out != nullptr;
     while (is_copied && !feof(in)) {
         size_t len = fread(chunk, 1, sizeof chunk, in);
         is_copied = !ferror(in) && fwrite(chunk, 1, len, out) == len;
@@ -90,7 +90,7 @@ static bool file_copy(const char *source, const char *target, mode_t mode)
                  fsync(file) == 0) ||
                 system_fail("write", target);
     (void)fclose(in);
-    if (out != NULL) {
+    if (out != nullptr) {
         (void)fclose(out);
     }
     return is_copied;
@@ -106,8 +106,8 @@ static bool tree_copy(struct setup *setup, const char *source, const char *targe
         return file_copy(source, target, mode_of_copy(&status));
     }
     json_t *names = tree_names(setup, source);
-    bool is_copied = names != NULL ? install_directory(setup, target, 0755, NULL) : system_fail("read", source);
-    for (void *at = json_object_iter(names); is_copied && at != NULL; at = json_object_iter_next(names, at)) {
+    bool is_copied = names != nullptr ? install_directory(setup, target, 0755, nullptr) : system_fail("read", source);
+    for (void *at = json_object_iter(names); is_copied && at != nullptr; at = json_object_iter_next(names, at)) {
         const char *name = json_object_iter_key(at);
         is_copied =
             tree_copy(setup, setup_format(setup, "%s/%s", source, name), setup_format(setup, "%s/%s", target, name));
@@ -130,7 +130,7 @@ bool tree_remove(struct setup *setup, const char *path)
         return true;
     }
     struct dirent **entries;
-    int count = errno == ENOTEMPTY || errno == EEXIST ? scandir(path, &entries, is_child, NULL) : -1;
+    int count = errno == ENOTEMPTY || errno == EEXIST ? scandir(path, &entries, is_child, nullptr) : -1;
     if (count < 0) {
         return system_fail("remove", path);
     }
@@ -162,7 +162,7 @@ bool tree_discard(struct setup *setup, const char *target)
 
 bool tree_stage(struct setup *setup, const char *source, const char *target)
 {
-    return install_directory(setup, parent_of(setup, target), 0755, NULL) && tree_discard(setup, target) &&
+    return install_directory(setup, parent_of(setup, target), 0755, nullptr) && tree_discard(setup, target) &&
            tree_copy(setup, source, staged_path(setup, target));
 }
 

@@ -44,9 +44,9 @@ const char *units_show(struct setup *setup, const char *unit, const char *proper
     }
     char line[16384] = "";
     FILE *output = system_require(fdopen(memfd_create("systemctl", MFD_CLOEXEC), "w+"));
-    const char *argv[] = {"systemctl", "show", "--value", "-p", property, unit, NULL};
+    const char *argv[] = {"systemctl", "show", "--value", "-p", property, unit, nullptr};
     if (system_run_into(argv, output) != 0 || fseek(output, 0, SEEK_SET) != 0 ||
-        fgets(line, sizeof line, output) == NULL) {
+        fgets(line, sizeof line, output) == nullptr) {
         line[0] = 0;
     }
     (void)fclose(output);
@@ -70,7 +70,7 @@ void units_print_log(struct setup *setup, enum setup_service service)
     const char *since = setup_format(setup, "--since=@%lld", (long long)setup->began_s);
     command_complain("the end of journalctl -u %s:", units_name(service));
     (void)system_run_into((const char *[]){"journalctl", "--no-pager", "-q", "-o", "cat", "-n", "10", since, "-u",
-                                           units_name(service), NULL},
+                                           units_name(service), nullptr},
                           stderr);
 }
 
@@ -86,7 +86,7 @@ bool units_check_active(struct setup *setup, enum setup_service service)
 
 static bool systemctl(struct setup *setup, const char *verb, enum setup_service service)
 {
-    if (system_run((const char *[]){"systemctl", "--quiet", verb, units_name(service), NULL}) == 0) {
+    if (system_run((const char *[]){"systemctl", "--quiet", verb, units_name(service), nullptr}) == 0) {
         return true;
     }
     command_complain("systemctl %s %s failed: correct the cause, and repeat this command", verb, units_name(service));
@@ -111,14 +111,14 @@ bool units_start(struct setup *setup, enum setup_service service)
     if ((strcmp(units_property(setup, service, "UnitFileState"), "disabled") == 0 &&
          !systemctl(setup, "enable", service)) ||
         (strcmp(state, "failed") == 0 && !systemctl(setup, "reset-failed", service)) ||
-        (verb != NULL && !systemctl(setup, verb, service))) {
+        (verb != nullptr && !systemctl(setup, verb, service))) {
         return false;
     }
-    if (verb != NULL) {
+    if (verb != nullptr) {
         command_say("%sed %s", verb, units_name(service));
         (void)sleep(1); /* systemd may report success before the program has read its files */
     }
-    field_set(actions, units_name(service), NULL);
+    field_set(actions, units_name(service), nullptr);
     return install_save_record(setup) && units_check_active(setup, service);
 }
 
@@ -127,7 +127,7 @@ bool units_start(struct setup *setup, enum setup_service service)
 /* Adds `variables` to the environment. A variable that is already set keeps its value. */
 static bool variables_export(json_t *variables)
 {
-    for (void *at = json_object_iter(variables); at != NULL; at = json_object_iter_next(variables, at)) {
+    for (void *at = json_object_iter(variables); at != nullptr; at = json_object_iter_next(variables, at)) {
         if (setenv(json_object_iter_key(at), json_string_value(json_object_iter_value(at)), 0) != 0) {
             return system_fail("set", json_object_iter_key(at));
         }
@@ -137,8 +137,8 @@ static bool variables_export(json_t *variables)
 
 static bool user_switch(const struct setup *setup, const char *name)
 {
-    const struct passwd *user = setup->is_system && geteuid() == 0 ? getpwnam(name) : NULL;
-    return user == NULL ||
+    const struct passwd *user = setup->is_system && geteuid() == 0 ? getpwnam(name) : nullptr;
+    return user == nullptr ||
            (setenv("HOME", user->pw_dir, 1) == 0 && setenv("USER", name, 1) == 0 && setenv("LOGNAME", name, 1) == 0 &&
             initgroups(name, user->pw_gid) == 0 && setgid(user->pw_gid) == 0 && setuid(user->pw_uid) == 0) ||
            system_fail("switch to the user", name);
@@ -171,7 +171,7 @@ static bool service_prepare(struct setup *setup, enum setup_service service)
 static void service_exec(struct setup *setup, enum setup_service service, char *const *arguments)
 {
     size_t count = 0;
-    while (arguments[count] != NULL) {
+    while (arguments[count] != nullptr) {
         count++;
     }
     const char **argv = system_require(calloc(count + 5, sizeof *argv));
@@ -179,7 +179,7 @@ static void service_exec(struct setup *setup, enum setup_service service, char *
     char program[PATH_MAX];
     char launcher[PATH_MAX];
     const char *own = own_program_path(launcher);
-    *next++ = realpath(own, program) != NULL ? program : own;
+    *next++ = realpath(own, program) != nullptr ? program : own;
     if (service == SETUP_AGENT) {
         *next++ = "agent";
         *next++ = "--config";

@@ -60,7 +60,7 @@ static int service_await(struct setup *setup, enum setup_service service, struct
         return EXIT_REFUSED;
     }
     bool is_new = install_changes(setup, service == SETUP_NODE ? "cluster-key" : "agent.yaml");
-    bool must_run = has_unit || setup->request->wait != NULL;
+    bool must_run = has_unit || setup->request->wait != nullptr;
     for (uint64_t began_ms = now_ms();; (void)usleep(POLL_MS * 1000)) {
         struct verdict verdict = look(setup);
         uint64_t waited_ms = now_ms() - began_ms;
@@ -84,19 +84,19 @@ static int service_await(struct setup *setup, enum setup_service service, struct
 
 static const char *list_append(struct setup *setup, const char *list, const char *separator, const char *item)
 {
-    return list == NULL ? item : setup_format(setup, "%s%s%s", list, separator, item);
+    return list == nullptr ? item : setup_format(setup, "%s%s%s", list, separator, item);
 }
 
 /* Lists the other nodes that don't respond, for a message. Returns NULL if all of them respond. */
 static const char *absent_peers(struct setup *setup)
 {
-    const char *names = NULL;
+    const char *names = nullptr;
     for (int i = 0; i < setup->bundle.node_count; i++) {
         const struct bundle_node *node = &setup->bundle.nodes[i];
         if (node == setup->self) {
             continue;
         }
-        struct probe probe = probe_get(setup, node, "/health", NULL);
+        struct probe probe = probe_get(setup, node, "/health", nullptr);
         if (probe.status == 0) {
             names =
                 list_append(setup, names, ", ",
@@ -140,21 +140,21 @@ static const char *reload_fault(struct setup *setup, const struct probe *health)
     for (size_t i = 0; i < json_array_size(details); i++) {
         const char *code = field_get(json_array_get(details, i), "code");
         const char *text = field_get(json_array_get(details, i), "text");
-        if (text != NULL &&
+        if (text != nullptr &&
             (text_is_same(code, "tokens_not_reloaded") || text_is_same(code, "certificates_not_reloaded"))) {
             return setup_format(setup, "%s: %s", code, text);
         }
     }
     return health->has_other_certificate && install_find(setup, "node.pem")->state < FILE_EDITED
                ? "it does not serve the bundle's certificate: check whether batond.env sets BATON_TLS_CERT"
-               : NULL;
+               : nullptr;
 }
 
 static struct verdict node_look_unready(struct setup *setup, const struct probe *health, bool is_joining)
 {
     const char *name = setup->bundle.name;
-    const char *absent = is_joining ? NULL : absent_peers(setup);
-    if (absent != NULL) {
+    const char *absent = is_joining ? nullptr : absent_peers(setup);
+    if (absent != nullptr) {
         return verdict_of(EXIT_DONE, setup_format(setup, "%s is up; waiting for %s", name, absent));
     }
     return verdict_of(
@@ -166,21 +166,21 @@ static struct verdict node_look_unready(struct setup *setup, const struct probe 
 static struct verdict node_look(struct setup *setup)
 {
     const char *name = setup->bundle.name;
-    bool is_joining = field_get(setup_section(setup, "files"), "join-token") != NULL &&
+    bool is_joining = field_get(setup_section(setup, "files"), "join-token") != nullptr &&
                       access(setup_path(setup, "join-token"), F_OK) == 0;
-    struct probe health = probe_get(setup, setup->self, "/health", NULL);
+    struct probe health = probe_get(setup, setup->self, "/health", nullptr);
     if (health.is_refused) { /* a joining node listens only after a member has accepted it */
         const char *state = is_joining && preflight_has_data(setup)
                                 ? "has not joined (the other nodes must be up, with their current bundles)"
                                 : "not running";
-        if (setup->bundle.moved != NULL && !is_joining && !units_has(setup, SETUP_NODE)) {
+        if (setup->bundle.moved != nullptr && !is_joining && !units_has(setup, SETUP_NODE)) {
             state = setup_format(setup, "not running at %s (stop a batond that runs at an earlier address)",
                                  setup_url(setup, setup->self));
         }
         return (struct verdict){EXIT_UNAVAILABLE, setup_format(setup, "%s is installed but %s", name, state), true};
     }
     const char *fault = health.status == 0 ? health.cause : reload_fault(setup, &health);
-    if (fault != NULL) {
+    if (fault != nullptr) {
         return verdict_of(EXIT_UNAVAILABLE,
                           setup_format(setup, "%s at %s: %s", name, setup_url(setup, setup->self), fault));
     }
@@ -199,7 +199,7 @@ static struct verdict node_look(struct setup *setup)
     const char *absent = absent_peers(setup);
     return verdict_of(EXIT_DONE, setup_format(setup, "%s is up%s; the cluster is ready%s%s", name,
                                               is_renewed ? " and serves the new certificate" : "",
-                                              absent != NULL ? "; waiting for " : "", absent != NULL ? absent : ""));
+                                              absent != nullptr ? "; waiting for " : "", absent != nullptr ? absent : ""));
 }
 
 int verify_node(struct setup *setup)
@@ -209,7 +209,7 @@ int verify_node(struct setup *setup)
     if (would_start && preflight_has_data(setup) && !leave_check_not_moved(setup)) {
         return EXIT_REFUSED;
     }
-    bool is_cross_signed = strstr(setup->bundle.certificate, "-----\n-----BEGIN") != NULL;
+    bool is_cross_signed = strstr(setup->bundle.certificate, "-----\n-----BEGIN") != nullptr;
     if (install_find(setup, "ca.pem")->state == FILE_OUTDATED && !is_cross_signed) {
         command_say("job hosts with the old CA no longer reach this node: set them up next");
     }
@@ -223,7 +223,7 @@ int verify_node(struct setup *setup)
     }
     /* A running agent on this host shares client.env with the node, so it may have a reload pending. */
     if (code == EXIT_DONE && strcmp(units_property(setup, SETUP_AGENT, "ActiveState"), "active") == 0 &&
-        field_get(setup->record, "host") != NULL && !units_start(setup, SETUP_AGENT)) {
+        field_get(setup->record, "host") != nullptr && !units_start(setup, SETUP_AGENT)) {
         return EXIT_REFUSED;
     }
     return code;
@@ -235,7 +235,7 @@ int verify_node(struct setup *setup)
  * one. */
 static struct verdict cluster_look(struct setup *setup)
 {
-    const char *faults = NULL;
+    const char *faults = nullptr;
     bool is_denied = false;
     bool is_forming = false;
     for (int i = 0; i < setup->bundle.node_count; i++) {
@@ -243,7 +243,7 @@ static struct verdict cluster_look(struct setup *setup)
         struct probe probe = probe_get(setup, node, "/cluster", setup_token(setup));
         is_denied = is_denied || probe_is_denied(&probe);
         if (probe.status == 200 || probe.status == 503) {
-            probe = probe_get(setup, node, "/health", NULL);
+            probe = probe_get(setup, node, "/health", nullptr);
             is_forming = is_forming || text_is_same(field_get(probe.body, "role"), "founding");
         }
         if (probe.status == 200) {
@@ -263,9 +263,9 @@ static struct verdict cluster_look(struct setup *setup)
                                                     "bundle was replaced or revoked",
                                                     faults));
     }
-    if (setup->ready != NULL) {
+    if (setup->ready != nullptr) {
         const char *text = "the cluster is ready and accepts the token";
-        return verdict_of(EXIT_DONE, faults == NULL ? text : setup_format(setup, "%s; %s", text, faults));
+        return verdict_of(EXIT_DONE, faults == nullptr ? text : setup_format(setup, "%s; %s", text, faults));
     }
     return is_forming ? verdict_of(EXIT_DONE, "the token is accepted; waiting for the nodes to form the cluster")
                       : verdict_of(EXIT_UNAVAILABLE, setup_format(setup,
@@ -277,7 +277,7 @@ static struct verdict cluster_look(struct setup *setup)
 static struct verdict agent_look(struct setup *setup)
 {
     const char *holder = field_get(env_file_read(setup, "client.env"), "BATON_HOLDER");
-    holder = holder != NULL ? holder : setup_holder(setup, NULL);
+    holder = holder != nullptr ? holder : setup_holder(setup, nullptr);
     const char *path = setup_format(setup, "/hosts/%s", probe_escape(setup, holder));
     if (text_is_same(field_get(probe_get(setup, setup->ready, path, setup_token(setup)).body, "state"), "up")) {
         return verdict_of(EXIT_DONE, setup_format(setup, "the agent of %s is up; its jobs are in %s", holder,
@@ -301,7 +301,7 @@ static int service_start(struct setup *setup, enum setup_service service, const 
 int verify_client(struct setup *setup)
 {
     uint64_t began_ms = now_ms();
-    uint64_t wait_ms = setup->request->wait != NULL ? setup->wait_ms : RELOAD_MS;
+    uint64_t wait_ms = setup->request->wait != nullptr ? setup->wait_ms : RELOAD_MS;
     struct verdict verdict;
     while ((verdict = cluster_look(setup)).code != EXIT_DONE && now_ms() - began_ms < wait_ms) {
         (void)sleep(1);
@@ -315,12 +315,12 @@ int verify_client(struct setup *setup)
                          "previous jobs and endpoints");
     }
     const char *bound = field_get(setup->old_record, "holder");
-    if (bound != NULL && setup->bundle.holder == NULL) {
+    if (bound != nullptr && setup->bundle.holder == nullptr) {
         command_complain(
             "warning: the shared token has replaced the one bound to %s: to get that back, set up %s.bundle", bound,
             field_get(setup->old_record, "host"));
     }
-    int agent_code = code == EXIT_DONE && setup->ready != NULL && preflight_own_holder(setup) == NULL
+    int agent_code = code == EXIT_DONE && setup->ready != nullptr && preflight_own_holder(setup) == nullptr
                          ? service_await(setup, SETUP_AGENT, agent_look)
                          : service_start(setup, SETUP_AGENT, "agent");
     return code != EXIT_DONE ? code : agent_code;
@@ -328,7 +328,7 @@ int verify_client(struct setup *setup)
 
 int verify_notifier(struct setup *setup)
 {
-    if (field_get(setup_section(setup, "files"), "notify.env") == NULL ||
+    if (field_get(setup_section(setup, "files"), "notify.env") == nullptr ||
         access(setup_path(setup, "notify.env"), F_OK) != 0) {
         return EXIT_DONE;
     }

@@ -27,7 +27,7 @@ static void copy_next(struct environment_reader *reader)
 
 static bool is_at(const struct environment_reader *reader, const char *set)
 {
-    return *reader->at != 0 && strchr(set, *reader->at) != NULL;
+    return *reader->at != 0 && strchr(set, *reader->at) != nullptr;
 }
 
 static void skip(struct environment_reader *reader, const char *set)
@@ -69,7 +69,7 @@ static bool begins_command(const struct environment_reader *reader, const char *
 {
     size_t len = strspn(text, "abcdefghijklmnopqrstuvwxyz/");
     const char *separators = closing == '`' ? "-_/" : "-_/.";
-    return (opening == reader->value || strchr(separators, opening[-1]) != NULL) && len >= 2 &&
+    return (opening == reader->value || strchr(separators, opening[-1]) != nullptr) && len >= 2 &&
            (text[len] == ' ' || text[len] == closing);
 }
 
@@ -77,9 +77,9 @@ static bool begins_command(const struct environment_reader *reader, const char *
 static bool has_command(const struct environment_reader *reader)
 {
     const char *backtick = reader->backtick;
-    return (backtick != NULL && begins_command(reader, backtick, backtick + 1, '`') &&
-            strchr(backtick + 1, '`') != NULL) ||
-           (reader->command != NULL && strchr(reader->command, ')') != NULL);
+    return (backtick != nullptr && begins_command(reader, backtick, backtick + 1, '`') &&
+            strchr(backtick + 1, '`') != nullptr) ||
+           (reader->command != nullptr && strchr(reader->command, ')') != nullptr);
 }
 
 /* Reads a character, or an escape sequence, outside single quotes. */
@@ -91,12 +91,12 @@ static void read_character(struct environment_reader *reader, bool is_quoted)
     }
     struct environment_findings *findings = &reader->findings;
     findings->has_substitution |= is_at(reader, "$`");
-    if (*reader->at == '$' && (findings->reference == NULL || reader->at[1] == '{')) {
+    if (*reader->at == '$' && (findings->reference == nullptr || reader->at[1] == '{')) {
         findings->reference = reader->out;
-    } else if (*reader->at == '`' && reader->backtick == NULL) {
+    } else if (*reader->at == '`' && reader->backtick == nullptr) {
         reader->backtick = reader->out;
     }
-    if (reader->command == NULL && strncmp(reader->at, "$(", 2) == 0 &&
+    if (reader->command == nullptr && strncmp(reader->at, "$(", 2) == 0 &&
         begins_command(reader, reader->out, reader->at + 2, ')')) {
         reader->command = reader->out;
     }
@@ -141,7 +141,7 @@ static void read_unquoted(struct environment_reader *reader, bool is_new_word)
 static bool read_value(struct environment_reader *reader)
 {
     reader->value = reader->out = reader->at;
-    reader->backtick = reader->command = NULL;
+    reader->backtick = reader->command = nullptr;
     bool is_closed = true;
     reader->findings = (struct environment_findings){0};
     for (skip(reader, BLANKS); is_at(reader, "'\""); skip(reader, BLANKS)) {
@@ -211,7 +211,7 @@ char *environment_read_word(struct environment_reader *reader)
 {
     skip(reader, BLANKS LINE_ENDS);
     if (*reader->at == 0) {
-        return NULL;
+        return nullptr;
     }
     char *word = reader->out = reader->at;
     reader->value = word;

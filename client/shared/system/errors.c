@@ -18,7 +18,7 @@ void command_log_to(command_sink *sink, void *context)
 
 void command_log(const char *level, const char *text)
 {
-    if (log_sink != NULL) {
+    if (log_sink != nullptr) {
         log_sink(log_context, level, text);
         return;
     }
@@ -52,7 +52,7 @@ void command_say(const char *format, ...)
     (void)vsnprintf(line, sizeof line, format, values);
     va_end(values);
     size_t width = text_terminal_width(stdout);
-    for (char *rest = line, *part; (part = strsep(&rest, "\n")) != NULL;) {
+    for (char *rest = line, *part; (part = strsep(&rest, "\n")) != nullptr;) {
         text_print_wrapped(stdout, part, (struct text_margins){0, 2, width != 0 ? width : SIZE_MAX});
         (void)putchar('\n');
     }

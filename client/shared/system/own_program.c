@@ -11,7 +11,7 @@
 const char *own_program_path(char buffer[PATH_MAX])
 {
     const char *executed = (const char *)getauxval(AT_EXECFN); /* NOLINT(performance-no-int-to-ptr) */
-    int prefix = executed == NULL ? -1 : (int)strlen(executed) - (int)strlen(ARCHIVE_SERVER);
+    int prefix = executed == nullptr ? -1 : (int)strlen(executed) - (int)strlen(ARCHIVE_SERVER);
     if (prefix < 0 || strcmp(executed + prefix, ARCHIVE_SERVER) != 0) {
         return "/proc/self/exe";
     }

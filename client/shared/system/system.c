@@ -18,7 +18,7 @@ enum { FILE_BYTES = 16 << 20, ATTRIBUTE_BYTES = 64 << 10 };
 
 void *system_require(void *memory)
 {
-    if (memory == NULL) {
+    if (memory == nullptr) {
         command_complain("out of memory");
         _exit(EXIT_OUTPUT);
     }
@@ -35,15 +35,15 @@ char *system_read(const char *path, struct stat *status)
 {
     int file = open(path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
     if (file < 0) {
-        return NULL;
+        return nullptr;
     }
-    char *text = NULL;
+    char *text = nullptr;
     if (fstat(file, status) == 0 && S_ISREG(status->st_mode) && status->st_size <= FILE_BYTES) {
         size_t size = (size_t)status->st_size;
         text = system_require(calloc(size + 1, 1));
         if (read(file, text, size) != status->st_size || strlen(text) != size) {
             free(text);
-            text = NULL;
+            text = nullptr;
         }
     }
     (void)close(file);
@@ -85,7 +85,7 @@ static bool replace(const char *path, const char *text, const struct stat *model
     }
     bool is_written =
         dprintf(file, "%s", text) == (int)strlen(text) &&
-        (model == NULL ||
+        (model == nullptr ||
          (fchown(file, model->st_uid, model->st_gid) == 0 && fchmod(file, model->st_mode & 07777) == 0)) &&
         (!keeps_attributes || copy_attributes(path, file)) && fsync(file) == 0 && rename(temporary, path) == 0;
     if (!is_written) {
@@ -120,12 +120,12 @@ bool system_has_systemd(void)
 bool system_find_archive(char *folder)
 {
     const char *executed = (const char *)getauxval(AT_EXECFN); /* NOLINT(performance-no-int-to-ptr) */
-    if (realpath("/proc/self/exe", folder) == NULL && realpath(executed, folder) == NULL) {
+    if (realpath("/proc/self/exe", folder) == nullptr && realpath(executed, folder) == nullptr) {
         return false;
     }
     *strrchr(folder, '/') = 0;
     static const char *const places[] = {"/bin", "/lib/baton/server"};
-    for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
+    for (size_t i = 0; i < _Countof(places); i++) {
         size_t len = strlen(folder) - strlen(places[i]);
         if (strlen(folder) > strlen(places[i]) && strcmp(folder + len, places[i]) == 0) {
             folder[len] = 0;
@@ -142,12 +142,12 @@ bool system_find_archive(char *folder)
 
 int system_run(const char *const *argv)
 {
-    return system_run_into(argv, NULL);
+    return system_run_into(argv, nullptr);
 }
 
 int system_run_into(const char *const *argv, FILE *output)
 {
-    return system_run_with(argv, NULL, output);
+    return system_run_with(argv, nullptr, output);
 }
 
 int system_run_with(const char *const *argv, const char *variable, FILE *output)
@@ -156,12 +156,12 @@ int system_run_with(const char *const *argv, const char *variable, FILE *output)
     if (posix_spawn_file_actions_init(&actions) != 0) {
         return EXIT_OUTPUT;
     }
-    char *const environment[] = {(char *)variable, NULL};
+    char *const environment[] = {(char *)variable, nullptr};
     pid_t child;
     int status = 0;
-    int error = output != NULL ? posix_spawn_file_actions_adddup2(&actions, fileno(output), STDOUT_FILENO)
+    int error = output != nullptr ? posix_spawn_file_actions_adddup2(&actions, fileno(output), STDOUT_FILENO)
                                : posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
-    bool has_run = error == 0 && posix_spawnp(&child, argv[0], &actions, NULL, (char *const *)argv, environment) == 0 &&
+    bool has_run = error == 0 && posix_spawnp(&child, argv[0], &actions, nullptr, (char *const *)argv, environment) == 0 &&
                    waitpid(child, &status, 0) == child;
     (void)posix_spawn_file_actions_destroy(&actions);
     return has_run && WIFEXITED(status) ? WEXITSTATUS(status) : EXIT_OUTPUT;

@@ -51,7 +51,7 @@ static const struct range unseen[] = {
 
 static bool is_shown(int32_t value)
 {
-    for (size_t i = 0; i < sizeof unseen / sizeof unseen[0]; i++) {
+    for (size_t i = 0; i < _Countof(unseen); i++) {
         if (value >= unseen[i].first && value <= unseen[i].last) {
             return false;
         }
@@ -88,7 +88,7 @@ char *text_escape(const char *text)
 {
     /* One byte grows to at most four, as in "\x1b". */
     char *escaped = malloc(strlen(text) * 4 + TEXT_CHARACTER_BYTES);
-    if (escaped == NULL) {
+    if (escaped == nullptr) {
         abort();
     }
     char *to = escaped;
@@ -149,7 +149,7 @@ size_t text_fit(const char *text, size_t width, size_t *used)
 
 bool text_is_same(const char *a, const char *b)
 {
-    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+    return a == nullptr || b == nullptr ? a == b : strcmp(a, b) == 0;
 }
 
 /* ---- wrapping ---- */
@@ -166,8 +166,8 @@ static bool begins_command(const char *word)
     size_t variable = strspn(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_");
     const char *end = word + strcspn(word, " ");
     const char *slash = memrchr(word, '/', (size_t)(end - word));
-    const char *name = slash != NULL ? slash + 1 : word;
-    for (size_t i = 0; i < sizeof programs / sizeof programs[0]; i++) {
+    const char *name = slash != nullptr ? slash + 1 : word;
+    for (size_t i = 0; i < _Countof(programs); i++) {
         if (strlen(programs[i]) == (size_t)(end - name) && strncmp(name, programs[i], strlen(programs[i])) == 0) {
             return true;
         }
@@ -194,9 +194,9 @@ static size_t measure_word_or_command(const char *text)
             len++;
         } else if (text[len] == quote) {
             quote = 0;
-        } else if (quote == 0 && strchr("`'\"", text[len]) != NULL) {
+        } else if (quote == 0 && strchr("`'\"", text[len]) != nullptr) {
             quote = text[len];
-        } else if (quote == 0 && len >= 2 && text[len] == ' ' && strchr(",.;", text[len - 1]) != NULL &&
+        } else if (quote == 0 && len >= 2 && text[len] == ' ' && strchr(",.;", text[len - 1]) != nullptr &&
                    text[len - 2] != ' ') {
             break;
         }

@@ -21,15 +21,15 @@ struct field {
 };
 
 static const char *const month_names[] = {"january", "february",  "march",   "april",    "may",      "june", "july",
-                                          "august",  "september", "october", "november", "december", NULL};
+                                          "august",  "september", "october", "november", "december", nullptr};
 static const char *const weekday_names[] = {"sunday",   "monday", "tuesday",  "wednesday",
-                                            "thursday", "friday", "saturday", NULL};
+                                            "thursday", "friday", "saturday", nullptr};
 
 static const struct field fields[FIELDS] = {
-    [SECOND] = {"a second", 0, 59, 60, NULL, "0,5-9,*/2"},
-    [MINUTE] = {"a minute", 0, 59, 60, NULL, "0,5-9,*/2"},
-    [HOUR] = {"an hour", 0, 23, 24, NULL, "0,5-9,*/2"},
-    [DAY] = {"a day of the month", 1, 31, 31, NULL, "1,5-9,*/2,15W,L"},
+    [SECOND] = {"a second", 0, 59, 60, nullptr, "0,5-9,*/2"},
+    [MINUTE] = {"a minute", 0, 59, 60, nullptr, "0,5-9,*/2"},
+    [HOUR] = {"an hour", 0, 23, 24, nullptr, "0,5-9,*/2"},
+    [DAY] = {"a day of the month", 1, 31, 31, nullptr, "1,5-9,*/2,15W,L"},
     [MONTH] = {"a month", 1, 12, 12, month_names, "1,5-9,*/2,feb"},
     [WEEKDAY] = {"a day of the week", 0, 7, 7, weekday_names, "0,mon-fri,sat#2,friL"},
 };
@@ -80,7 +80,7 @@ static int take_number(struct parser *parser, int least, int most)
 static int take_value(struct parser *parser)
 {
     const struct field *field = &fields[parser->id];
-    for (int i = 0; field->names != NULL && field->names[i] != NULL; i++) {
+    for (int i = 0; field->names != nullptr && field->names[i] != nullptr; i++) {
         const char *name = field->names[i];
         if (take(parser, name) || take(parser, (const char[]){name[0], name[1], name[2], 0})) {
             return i + field->least;
@@ -120,7 +120,7 @@ static bool take_range(struct parser *parser, uint64_t *bits)
         }
     }
     if (first < 0 || last < first) {
-        parser->hint = first >= 0 && last >= 0 ? "a range must ascend: split it in two, as in 22-23,0-2" : NULL;
+        parser->hint = first >= 0 && last >= 0 ? "a range must ascend: split it in two, as in 22-23,0-2" : nullptr;
         return false;
     }
     int step = take(parser, "/") ? take_step(parser) : 1;
@@ -163,7 +163,7 @@ static bool take_relative_weekday(struct parser *parser, struct cron *cron)
         day.nth = take(parser, "#") ? take_number(parser, 1, WEEKS_MAX) : -1;
     }
     if (day.nth < 0) {
-        parser->hint = *parser->at == '+' ? offset_hint : NULL;
+        parser->hint = *parser->at == '+' ? offset_hint : nullptr;
         return false;
     }
     bool is_earlier = take(parser, "-");
@@ -187,7 +187,7 @@ static bool take_element(struct parser *parser, struct cron *cron, uint64_t *bit
         return true;
     }
     parser->at = begin;
-    return parser->hint == NULL && take_range(parser, bits);
+    return parser->hint == nullptr && take_range(parser, bits);
 }
 
 /* ---- fields ---- */
@@ -209,7 +209,7 @@ static bool field_parse(enum field_id id, const char *word, struct cron *cron, u
     if (is_valid && parser.at == word + strcspn(word, CRON_BLANKS)) {
         return true;
     }
-    if (parser.hint != NULL) {
+    if (parser.hint != nullptr) {
         (void)snprintf(why, size, "\"%.*s\": %s", shown_len(word), word, parser.hint);
     } else {
         (void)snprintf(why, size, "\"%.*s\" isn't %s: a list of *, numbers from %d to %d, ranges and steps (%s)",
@@ -240,12 +240,12 @@ static bool is_word(const char *word, const char *name)
 /* Returns the five fields that a nickname such as @daily stands for, or NULL if `word` is not a nickname. */
 static const char *nickname_expand(const char *word)
 {
-    for (size_t i = 0; i < sizeof nicknames / sizeof nicknames[0]; i++) {
+    for (size_t i = 0; i < _Countof(nicknames); i++) {
         if (is_word(word, nicknames[i].name)) {
             return nicknames[i].means;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool is_restricted(const char *word)
@@ -296,7 +296,7 @@ static bool at_parse(const char *text, struct cron *cron, char *why, size_t why_
 {
     *cron = (struct cron){.kind = CRON_AT};
     const char *rest = datetime_read_wall_time(text + strspn(text, CRON_BLANKS), &cron->at_local_s);
-    if (rest == NULL || rest[strspn(rest, CRON_BLANKS)] != 0) {
+    if (rest == nullptr || rest[strspn(rest, CRON_BLANKS)] != 0) {
         (void)snprintf(why, why_size,
                        "@at takes a valid date and time in the job's time zone, as in @at 2027-01-08 02:00");
         return false;
@@ -333,8 +333,8 @@ static bool expression_parse(const char *text, struct cron *cron, char *why, siz
         return true;
     }
     if (count > 0 && words[1][0] == '@') {
-        const char *expanded = count == 1 ? nickname_expand(words[1]) : NULL;
-        if (expanded == NULL) {
+        const char *expanded = count == 1 ? nickname_expand(words[1]) : nullptr;
+        if (expanded == nullptr) {
             (void)snprintf(
                 why, why_size,
                 "\"%.60s\" is none of @hourly, @daily, @weekly, @monthly, @yearly, @every 1h, @at TIME, @manual",
@@ -377,7 +377,7 @@ bool cron_parse(const char *text, struct cron *cron, char *why, size_t why_size)
     }
     size_t len = strcspn(text, CRON_BLANKS);
     const char *rest = text + len + strspn(text + len, CRON_BLANKS);
-    if (len != strlen(CRON_DST_MARKER) || memcmp(text, CRON_DST_MARKER, len) != 0 || strchr(rest, '=') != NULL ||
+    if (len != strlen(CRON_DST_MARKER) || memcmp(text, CRON_DST_MARKER, len) != 0 || strchr(rest, '=') != nullptr ||
         strncasecmp(rest, "@every", strlen("@every")) == 0) {
         (void)snprintf(why, why_size,
                        "write " CRON_DST_MARKER

@@ -21,7 +21,7 @@ static const char *skip_blanks(const char *text)
 static bool start_parse(const char *text, struct cron *cron, char *why, size_t why_size)
 {
     const char *rest = datetime_read_wall_time(skip_blanks(text), &cron->at_local_s);
-    if (rest == NULL || *skip_blanks(rest) != 0 || cron->at_local_s < 0) {
+    if (rest == nullptr || *skip_blanks(rest) != 0 || cron->at_local_s < 0) {
         (void)snprintf(
             why, why_size,
             "from takes a valid date and time in the job's time zone, not before 1970, as in 2w from 2027-01-03 01:00");

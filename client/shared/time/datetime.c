@@ -17,17 +17,17 @@ static const char *read_number(const char *text, int digits, int most, int *numb
 {
     *number = 0;
     for (int i = 0; i < digits; i++, text++) {
-        if (text == NULL || *text < '0' || *text > '9') {
-            return NULL;
+        if (text == nullptr || *text < '0' || *text > '9') {
+            return nullptr;
         }
         *number = *number * 10 + (*text - '0');
     }
-    return *number <= most ? text : NULL;
+    return *number <= most ? text : nullptr;
 }
 
 static const char *read_one_of(const char *text, const char *characters)
 {
-    return text != NULL && *text != 0 && strchr(characters, *text) != NULL ? text + 1 : NULL;
+    return text != nullptr && *text != 0 && strchr(characters, *text) != nullptr ? text + 1 : nullptr;
 }
 
 static const char *read_date(const char *text, struct date *date)
@@ -37,7 +37,7 @@ static const char *read_date(const char *text, struct date *date)
     text = read_one_of(read_number(text, 2, 12, &date->month), "-");
     text = read_number(text, 2, 31, &date->day);
     date->year = year;
-    return text != NULL && date->month > 0 && date->day > 0 && date->day <= calendar_month_length(*date) ? text : NULL;
+    return text != nullptr && date->month > 0 && date->day > 0 && date->day <= calendar_month_length(*date) ? text : nullptr;
 }
 
 /* Reads H:MM, HH:MM or HH:MM:SS as seconds since midnight. */
@@ -46,9 +46,9 @@ static const char *read_time(const char *text, int *seconds)
     int hour;
     int minute;
     int second = 0;
-    text = read_number(text, text != NULL && text[0] != 0 && text[1] == ':' ? 1 : 2, 23, &hour);
+    text = read_number(text, text != nullptr && text[0] != 0 && text[1] == ':' ? 1 : 2, 23, &hour);
     text = read_number(read_one_of(text, ":"), 2, 59, &minute);
-    if (read_one_of(text, ":") != NULL) {
+    if (read_one_of(text, ":") != nullptr) {
         text = read_number(text + 1, 2, 59, &second);
     }
     *seconds = hour * 3600 + minute * 60 + second;
@@ -66,22 +66,22 @@ static const char *read_weekday(const char *text, int *weekday)
             return text + len;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool datetime_parse(const char *text, int64_t *at_s)
 {
     struct tm parts = {0};
-    const char *rest = text != NULL ? strptime(text, "%Y-%m-%d", &parts) : NULL;
-    if (rest == NULL || rest[0] == 0 || strchr("Tt ", rest[0]) == NULL) {
+    const char *rest = text != nullptr ? strptime(text, "%Y-%m-%d", &parts) : nullptr;
+    if (rest == nullptr || rest[0] == 0 || strchr("Tt ", rest[0]) == nullptr) {
         return false;
     }
     rest = strptime(rest + 1, "%H:%M:%S", &parts);
-    if (rest != NULL && rest[0] == '.') {
+    if (rest != nullptr && rest[0] == '.') {
         rest += 1 + strspn(rest + 1, "0123456789");
     }
-    rest = rest != NULL ? strptime(strcmp(rest, "z") == 0 ? "Z" : rest, "%z", &parts) : NULL;
-    if (rest == NULL || rest[0] != 0) {
+    rest = rest != nullptr ? strptime(strcmp(rest, "z") == 0 ? "Z" : rest, "%z", &parts) : nullptr;
+    if (rest == nullptr || rest[0] != 0) {
         return false;
     }
     long offset_s = parts.tm_gmtoff;
@@ -94,8 +94,8 @@ const char *datetime_read_wall_time(const char *text, int64_t *local_s)
     struct date date;
     int seconds;
     text = read_one_of(read_date(text, &date), " \tT");
-    if (text == NULL) {
-        return NULL;
+    if (text == nullptr) {
+        return nullptr;
     }
     text = read_time(text + strspn(text, " \t"), &seconds);
     *local_s = calendar_days(date) * CALENDAR_DAY_S + seconds;
@@ -116,7 +116,7 @@ static int64_t local_instant(struct date date, int seconds)
 static int64_t local_day(int64_t at_s)
 {
     struct tm local;
-    return calendar_day_of(localtime_r(&(time_t){at_s}, &local) != NULL ? at_s + local.tm_gmtoff : at_s);
+    return calendar_day_of(localtime_r(&(time_t){at_s}, &local) != nullptr ? at_s + local.tm_gmtoff : at_s);
 }
 
 /* Writes the local time zone's abbreviation at `at_s`, such as "CET", to `label`. Returns `label`. */
@@ -124,7 +124,7 @@ static const char *zone_label(int64_t at_s, char label[ZONE_LABEL_BYTES])
 {
     struct tm local;
     /* If TZ is invalid, the C library uses UTC, but still takes the abbreviation from TZ. That label would mislead. */
-    if (localtime_r(&(time_t){at_s}, &local) == NULL || (local.tm_gmtoff == 0 && !tz_variable_is_valid())) {
+    if (localtime_r(&(time_t){at_s}, &local) == nullptr || (local.tm_gmtoff == 0 && !tz_variable_is_valid())) {
         (void)snprintf(label, ZONE_LABEL_BYTES, "UTC");
     } else if (local.tm_gmtoff != 0 &&
                (strcasecmp(local.tm_zone, "UTC") == 0 || strcasecmp(local.tm_zone, "GMT") == 0)) {
@@ -155,22 +155,22 @@ static const char *read_relative_date(const char *text, time_t now_s, struct dat
             return text + strlen(names[i]);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool typed_parse(const char *text, int64_t now_s, struct typed *typed)
 {
     struct date date;
     const char *rest = read_date(text, &date);
-    rest = rest != NULL ? rest : read_relative_date(text, now_s, &date);
-    *typed = (struct typed){.has_date = rest != NULL, .day = rest != NULL ? calendar_days(date) : 0, .weekday = -1};
-    rest = rest != NULL ? rest : read_weekday(text, &typed->weekday);
-    typed->has_time = rest == NULL || *rest != 0;
+    rest = rest != nullptr ? rest : read_relative_date(text, now_s, &date);
+    *typed = (struct typed){.has_date = rest != nullptr, .day = rest != nullptr ? calendar_days(date) : 0, .weekday = -1};
+    rest = rest != nullptr ? rest : read_weekday(text, &typed->weekday);
+    typed->has_time = rest == nullptr || *rest != 0;
     if (typed->has_time) {
-        rest = read_time(rest == NULL ? text : read_one_of(rest, " T"), &typed->seconds);
+        rest = read_time(rest == nullptr ? text : read_one_of(rest, " T"), &typed->seconds);
         typed->zone = read_one_of(rest, " ");
     }
-    return rest != NULL && (*rest == 0 || typed->zone != NULL);
+    return rest != nullptr && (*rest == 0 || typed->zone != nullptr);
 }
 
 /* Returns the day that `typed` means. Without a typed date, a `step` of 1 finds the first day on which the typed time
@@ -194,7 +194,7 @@ static bool span_parse(const char *text, int64_t now_s, int64_t from_s, int step
 {
     struct date date;
     struct typed typed;
-    if (read_date(text, &date) != NULL && datetime_parse(text, &span->first_s)) {
+    if (read_date(text, &date) != nullptr && datetime_parse(text, &span->first_s)) {
         span->last_s = span->first_s;
         return true;
     }
@@ -204,7 +204,7 @@ static bool span_parse(const char *text, int64_t now_s, int64_t from_s, int step
     int64_t day = typed_day(&typed, from_s, step);
     span->first_s = local_instant(calendar_date(day), typed.seconds);
     span->last_s = typed.has_time ? span->first_s : local_instant(calendar_date(day + 1), 0) - 1;
-    return typed.zone == NULL || strcmp(typed.zone, zone_label(span->first_s, (char[ZONE_LABEL_BYTES]){0})) == 0;
+    return typed.zone == nullptr || strcmp(typed.zone, zone_label(span->first_s, (char[ZONE_LABEL_BYTES]){0})) == 0;
 }
 
 bool datetime_parse_local(const char *text, int64_t now_s, int64_t *at_s)
@@ -230,7 +230,7 @@ bool datetime_parse_past(const char *text, int64_t now_s, struct datetime_span *
 bool datetime_is_local(const char *text)
 {
     struct typed typed;
-    return text != NULL && typed_parse(text, 0, &typed);
+    return text != nullptr && typed_parse(text, 0, &typed);
 }
 
 bool datetime_parse_days_later(const char *text, int64_t now_s, int days, int64_t *at_s)
@@ -255,7 +255,7 @@ bool datetime_names_day_of(const char *text, int64_t now_s, int64_t at_s)
 void datetime_format_local(int64_t at_s, char *text, size_t size)
 {
     struct tm local;
-    if (localtime_r(&(time_t){at_s}, &local) == NULL || strftime(text, size, "%Y-%m-%d %H:%M:%S", &local) == 0) {
+    if (localtime_r(&(time_t){at_s}, &local) == nullptr || strftime(text, size, "%Y-%m-%d %H:%M:%S", &local) == 0) {
         text[0] = 0;
     }
 }

@@ -17,7 +17,7 @@ static const struct unit units[] = {
     {"w", 604800000, false}, {"d", 86400000, true}, {"h", 3600000, true}, {"min", 60000, false},
     {"m", 60000, true},      {"s", 1000, true},     {"ms", 1, true},
 };
-enum { UNITS = sizeof units / sizeof units[0] };
+enum { UNITS = _Countof(units) };
 
 /* Reads a decimal number, and returns the text after it. Returns NULL if there is no number or it exceeds MOST_MS. */
 static const char *number_parse(const char *at, uint64_t *number)
@@ -27,10 +27,10 @@ static const char *number_parse(const char *at, uint64_t *number)
     for (; *at >= '0' && *at <= '9'; at++) {
         *number = *number * 10 + (uint64_t)(*at - '0');
         if (*number > MOST_MS) {
-            return NULL;
+            return nullptr;
         }
     }
-    return at == begin ? NULL : at;
+    return at == begin ? nullptr : at;
 }
 
 /* Returns the index in `units` of the unit at `at`, or UNITS if there is none. The whole run of letters must match, so
@@ -56,7 +56,7 @@ bool duration_parse(const char *text, uint64_t *ms)
     do {
         uint64_t number;
         text = number_parse(text, &number);
-        if (text == NULL) {
+        if (text == nullptr) {
             return false;
         }
         int unit = unit_find(text);

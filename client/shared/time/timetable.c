@@ -21,7 +21,7 @@ enum {
 
 bool timetable_parse_every(const char *text, struct timetable *timetable, char *why, size_t why_size)
 {
-    timetable->rest = NULL;
+    timetable->rest = nullptr;
     if (!cron_parse_period(text, &timetable->cron, why, why_size)) {
         return false;
     }
@@ -37,14 +37,14 @@ static const char *skip_blanks(const char *text)
 /* Returns the text after `prefix`, which matches in any letter case, or NULL if `text` doesn't begin with it. */
 static const char *after(const char *text, const char *prefix)
 {
-    return strncasecmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
+    return strncasecmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : nullptr;
 }
 
 /* Returns the text after a leading "CRON_TZ=" or "TZ=", or NULL if there is no such prefix. The zone's name reaches
  * from there to the next blank. */
 static const char *prefix_zone(const char *text)
 {
-    return after(text, "CRON_TZ=") != NULL ? after(text, "CRON_TZ=") : after(text, "TZ=");
+    return after(text, "CRON_TZ=") != nullptr ? after(text, "CRON_TZ=") : after(text, "TZ=");
 }
 
 /* Copies the first expression of `list` to `part`, without the blanks around it. Returns the text after the semicolon
@@ -54,12 +54,12 @@ static const char *part_take(const char *list, char part[TIMETABLE_TEXT_BYTES])
     list = skip_blanks(list);
     size_t end = strcspn(list, ";");
     size_t len = MIN(end, TIMETABLE_TEXT_BYTES - 1);
-    while (len > 0 && strchr(CRON_BLANKS, list[len - 1]) != NULL) {
+    while (len > 0 && strchr(CRON_BLANKS, list[len - 1]) != nullptr) {
         len--;
     }
     memcpy(part, list, len);
     part[len] = 0;
-    return list[end] == ';' ? list + end + 1 : NULL;
+    return list[end] == ';' ? list + end + 1 : nullptr;
 }
 
 static size_t count_words(const char *text)
@@ -74,11 +74,11 @@ static size_t count_words(const char *text)
 /* Parses one expression of a list, and refuses the forms that only a single expression may have. */
 static bool part_parse(const char *part, struct cron *cron, char why[PART_WHY_BYTES])
 {
-    const char *problem = NULL;
+    const char *problem = nullptr;
     int64_t day;
     if (part[0] == 0) {
         problem = "it is empty: remove the extra semicolon";
-    } else if (strchr(part, '=') != NULL) {
+    } else if (strchr(part, '=') != nullptr) {
         problem = "write CRON_TZ=ZONE and then " CRON_DST_MARKER " only once, at the start of the list";
     } else if (part[0] == '@') {
         if (!cron_parse(part, cron, why, PART_WHY_BYTES) || cron->kind != CRON_REPEATING) {
@@ -92,10 +92,10 @@ static bool part_parse(const char *part, struct cron *cron, char why[PART_WHY_BY
     } else if (!cron_days_first(cron, 0, CALENDAR_CYCLE_DAYS, &day)) {
         problem = "it never fires, because no date matches it";
     }
-    if (problem != NULL) {
+    if (problem != nullptr) {
         (void)snprintf(why, PART_WHY_BYTES, "%s", problem);
     }
-    return problem == NULL;
+    return problem == nullptr;
 }
 
 /* `text` has a semicolon, and no zone. */
@@ -109,7 +109,7 @@ static bool list_parse(const char *text, struct timetable *timetable, char *why,
     size_t word_len = strcspn(text, CRON_BLANKS);
     bool is_marked = word_len == strlen(CRON_DST_MARKER) && memcmp(text, CRON_DST_MARKER, word_len) == 0;
     const char *list = is_marked ? text + word_len : text;
-    for (int i = 0; list != NULL; i++) {
+    for (int i = 0; list != nullptr; i++) {
         char part[TIMETABLE_TEXT_BYTES];
         char part_why[PART_WHY_BYTES];
         struct cron other;
@@ -136,37 +136,37 @@ bool timetable_parse(const char *text, struct timetable *timetable, char zone_na
 {
     text = skip_blanks(text);
     const char *name = prefix_zone(text);
-    size_t len = name != NULL ? strcspn(name, CRON_BLANKS) : 0;
-    if (name != NULL && (len == 0 || len >= ZONE_NAME_BYTES)) {
+    size_t len = name != nullptr ? strcspn(name, CRON_BLANKS) : 0;
+    if (name != nullptr && (len == 0 || len >= ZONE_NAME_BYTES)) {
         (void)snprintf(why, why_size, "a time zone must follow the =, as in CRON_TZ=Europe/Berlin");
         return false;
     }
-    if (name != NULL) {
+    if (name != nullptr) {
         memcpy(zone_name, name, len);
         text = skip_blanks(name + len);
     }
     zone_name[len] = 0;
     timetable->every_s = 0;
-    timetable->rest = NULL;
-    if (strchr(text, ';') != NULL) {
+    timetable->rest = nullptr;
+    if (strchr(text, ';') != nullptr) {
         return list_parse(text, timetable, why, why_size);
     }
     const char *period = after(text, "@every");
-    return period != NULL ? timetable_parse_every(period, timetable, why, why_size)
+    return period != nullptr ? timetable_parse_every(period, timetable, why, why_size)
                           : cron_parse(text, &timetable->cron, why, why_size);
 }
 
 size_t timetable_split(const struct timetable *timetable, struct timetable parts[TIMETABLE_PARTS])
 {
     parts[0] = *timetable;
-    parts[0].rest = NULL;
+    parts[0].rest = nullptr;
     size_t count = 1;
-    for (const char *rest = timetable->rest; rest != NULL && count < TIMETABLE_PARTS; count++) {
+    for (const char *rest = timetable->rest; rest != nullptr && count < TIMETABLE_PARTS; count++) {
         char part[TIMETABLE_TEXT_BYTES];
         struct cron *cron = &parts[count].cron;
         parts[count] = (struct timetable){.zone = timetable->zone};
         rest = part_take(rest, part);
-        (void)cron_parse(part, cron, NULL, 0); /* list_parse has checked the text */
+        (void)cron_parse(part, cron, nullptr, 0); /* list_parse has checked the text */
         if (timetable->is_rest_marked) {
             cron->follows_clock = cron->is_wildcard;
         }
@@ -197,7 +197,7 @@ bool timetable_mark_dst(struct timetable *timetable, const char *text, int64_t a
         return false;
     }
     const char *name = prefix_zone(skip_blanks(text));
-    const char *fields = name != NULL ? skip_blanks(name + strcspn(name, CRON_BLANKS)) : text;
+    const char *fields = name != nullptr ? skip_blanks(name + strcspn(name, CRON_BLANKS)) : text;
     if (snprintf(marked, TIMETABLE_TEXT_BYTES, "%.*s" CRON_DST_MARKER " %s", (int)(fields - text), text, fields) >=
         TIMETABLE_TEXT_BYTES) {
         return false;
@@ -346,7 +346,7 @@ bool timetable_has_fixed_times(const struct timetable *timetable, int64_t at_s)
 
 bool timetable_is_list(const struct timetable *timetable)
 {
-    return timetable->rest != NULL;
+    return timetable->rest != nullptr;
 }
 
 bool timetable_is_manual(const struct timetable *timetable)

@@ -14,7 +14,7 @@
 static const char *tz_value(void)
 {
     const char *tz = getenv("TZ");
-    if (tz == NULL) {
+    if (tz == nullptr) {
         return "";
     }
     return tz[0] == ':' ? tz + 1 : tz;
@@ -25,7 +25,7 @@ static bool is_name_of_utc(const char *tz)
 {
     static const char *const names[] = {"UTC", "GMT", "UCT", "Universal", "Zulu"};
     const char *name = strncasecmp(tz, "Etc/", strlen("Etc/")) == 0 ? tz + strlen("Etc/") : tz;
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; i < _Countof(names); i++) {
         if (strcasecmp(name, names[i]) == 0) {
             return true;
         }
@@ -47,14 +47,14 @@ static bool is_posix_rule(const char *tz)
 static bool is_zone_file(const char *tz)
 {
     const char *folder = getenv("TZDIR");
-    if (folder == NULL || folder[0] == 0) {
+    if (folder == nullptr || folder[0] == 0) {
         folder = "/usr/share/zoneinfo";
     }
     char path[PATH_MAX];
     (void)snprintf(path, sizeof path, "%s/%s", folder, tz);
     struct tzif tzif;
     uint8_t *bytes = zone_file_read_path(tz[0] == '/' ? tz : path, &tzif);
-    bool is_read = bytes != NULL;
+    bool is_read = bytes != nullptr;
     free(bytes);
     return is_read;
 }

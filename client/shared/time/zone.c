@@ -16,7 +16,7 @@ enum { DAY_S = 86400 };
 static bool is_name(const char *name)
 {
     return strncasecmp(name, "right/", 6) != 0 && name[0] != 0 && strlen(name) < ZONE_NAME_BYTES &&
-           strchr("./", name[0]) == NULL && strstr(name, "..") == NULL &&
+           strchr("./", name[0]) == nullptr && strstr(name, "..") == nullptr &&
            name[strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_+-/")] == 0;
 }
 
@@ -86,7 +86,7 @@ bool zone_make(struct zone *zone, const char *name, int64_t now_s, char *why, si
     }
     struct tzif tzif;
     uint8_t *bytes = zone_file_read(name, &tzif, why, why_size);
-    if (bytes == NULL) {
+    if (bytes == nullptr) {
         return false;
     }
     past_spans_find(zone, &tzif, MIN(from_s, UINT32_MAX));

@@ -39,7 +39,7 @@ static bool zone_update(struct zone_cache_entry *cached, const char *name, int64
 static struct zone_cache_entry *find(const struct zone_cache *cache, const char *name)
 {
     struct zone_cache_entry *cached = cache->newest;
-    while (cached != NULL && strcasecmp(cached->zone.name, name) != 0) {
+    while (cached != nullptr && strcasecmp(cached->zone.name, name) != 0) {
         cached = cached->older;
     }
     return cached;
@@ -48,17 +48,17 @@ static struct zone_cache_entry *find(const struct zone_cache *cache, const char 
 const struct zone *zone_cache_get(struct zone_cache *cache, const char *name, int64_t now_s, char *why, size_t why_size)
 {
     struct zone_cache_entry *cached = find(cache, name);
-    if (cached != NULL) {
+    if (cached != nullptr) {
         return &cached->zone;
     }
     cached = calloc(1, sizeof *cached);
-    if (cached == NULL) {
+    if (cached == nullptr) {
         (void)snprintf(why, why_size, "out of memory");
-        return NULL;
+        return nullptr;
     }
     if (!zone_update(cached, name, now_s, why, why_size)) {
         free(cached);
-        return NULL;
+        return nullptr;
     }
     cached->older = cache->newest;
     cache->newest = cached;
@@ -67,7 +67,7 @@ const struct zone *zone_cache_get(struct zone_cache *cache, const char *name, in
 
 void zone_cache_refresh(struct zone_cache *cache, int64_t now_s)
 {
-    for (struct zone_cache_entry *cached = cache->newest; cached != NULL; cached = cached->older) {
+    for (struct zone_cache_entry *cached = cache->newest; cached != nullptr; cached = cached->older) {
         char why[256];
         if (cached->checked_s != now_s) {
             /* If this fails, the zone keeps its old rules. */
@@ -78,13 +78,13 @@ void zone_cache_refresh(struct zone_cache *cache, int64_t now_s)
 
 void zone_cache_copy(struct zone_cache *to, const struct zone_cache *from)
 {
-    for (const struct zone_cache_entry *source = from->newest; source != NULL; source = source->older) {
+    for (const struct zone_cache_entry *source = from->newest; source != nullptr; source = source->older) {
         struct zone_cache_entry *target = find(to, source->zone.name);
-        if (target == NULL && (target = malloc(sizeof *target)) != NULL) {
+        if (target == nullptr && (target = malloc(sizeof *target)) != nullptr) {
             target->older = to->newest;
             to->newest = target;
         }
-        if (target != NULL) {
+        if (target != nullptr) {
             target->zone = source->zone;
             target->checked_s = source->checked_s;
             target->file = source->file;
@@ -94,7 +94,7 @@ void zone_cache_copy(struct zone_cache *to, const struct zone_cache *from)
 
 void zone_cache_close(struct zone_cache *cache)
 {
-    while (cache->newest != NULL) {
+    while (cache->newest != nullptr) {
         struct zone_cache_entry *cached = cache->newest;
         cache->newest = cached->older;
         free(cached);

@@ -24,17 +24,17 @@ static void *read_file(const char *path, size_t len_max, size_t *len)
 {
     int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
     if (fd < 0) {
-        return NULL;
+        return nullptr;
     }
     uint8_t *bytes = malloc(len_max + 1);
     ssize_t part = -1;
-    for (*len = 0; bytes != NULL && (part = read(fd, bytes + *len, len_max - *len)) > 0;) {
+    for (*len = 0; bytes != nullptr && (part = read(fd, bytes + *len, len_max - *len)) > 0;) {
         *len += (size_t)part;
     }
     (void)close(fd);
     if (part < 0) {
         free(bytes);
-        return NULL;
+        return nullptr;
     }
     bytes[*len] = 0;
     return bytes;
@@ -45,9 +45,9 @@ static void *read_file(const char *path, size_t len_max, size_t *len)
 static uint8_t *read_tzif(const char *path, size_t *len)
 {
     uint8_t *bytes = read_file(path, FILE_BYTES_MAX, len);
-    if (bytes != NULL && memcmp(bytes, "TZif", *len < 4 ? *len : 4) != 0) {
+    if (bytes != nullptr && memcmp(bytes, "TZif", *len < 4 ? *len : 4) != 0) {
         free(bytes);
-        return NULL;
+        return nullptr;
     }
     return bytes;
 }
@@ -58,10 +58,10 @@ static void respell_part(char *path, char *part)
     part[-1] = 0;
     DIR *directory = opendir(path);
     part[-1] = '/';
-    if (directory == NULL) {
+    if (directory == nullptr) {
         return;
     }
-    for (const struct dirent *entry; (entry = readdir(directory)) != NULL;) {
+    for (const struct dirent *entry; (entry = readdir(directory)) != nullptr;) {
         if (strcasecmp(entry->d_name, part) == 0) {
             memcpy(part, entry->d_name, strlen(part)); // NOLINT(bugprone-not-null-terminated-result): same length
             break;
@@ -90,30 +90,30 @@ static void respell(char *path, char *name)
 static const char *given_folder(void)
 {
     const char *given = getenv("TZDIR");
-    return given != NULL && given[0] != 0 ? given : NULL;
+    return given != nullptr && given[0] != 0 ? given : nullptr;
 }
 
 /* Returns the system's zoneinfo folder, or NULL if there is none. */
 static const char *system_folder(void)
 {
     static const char *const folders[] = {"/usr/share/zoneinfo", "/etc/zoneinfo" /* NixOS */, "/usr/lib/zoneinfo"};
-    for (size_t i = 0; i < sizeof folders / sizeof folders[0]; i++) {
+    for (size_t i = 0; i < _Countof(folders); i++) {
         if (access(folders[i], F_OK) == 0) {
             return folders[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static const char *zones_folder(void)
 {
-    return given_folder() != NULL ? given_folder() : system_folder();
+    return given_folder() != nullptr ? given_folder() : system_folder();
 }
 
 static bool find_path(const char *name, char path[PATH_MAX])
 {
     const char *folder = zones_folder();
-    if (folder == NULL || realpath(folder, path) == NULL || strlen(path) + 1 + strlen(name) >= PATH_MAX) {
+    if (folder == nullptr || realpath(folder, path) == nullptr || strlen(path) + 1 + strlen(name) >= PATH_MAX) {
         return false;
     }
     char *end = stpcpy(path + strlen(path), "/");
@@ -127,10 +127,10 @@ static bool follow_link(char name[ZONE_NAME_BYTES])
 {
     char path[PATH_MAX];
     size_t len = 0;
-    char *source = find_path("tzdata.zi", path) ? read_file(path, SOURCE_BYTES_MAX, &len) : NULL;
+    char *source = find_path("tzdata.zi", path) ? read_file(path, SOURCE_BYTES_MAX, &len) : nullptr;
     size_t name_len = strlen(name);
     bool is_found = false;
-    for (const char *target = source; !is_found && target != NULL && (target = strstr(target, "\nL ")) != NULL;) {
+    for (const char *target = source; !is_found && target != nullptr && (target = strstr(target, "\nL ")) != nullptr;) {
         target += strlen("\nL ");
         size_t target_len = strcspn(target, " \n");
         const char *link = target + target_len + 1;
@@ -175,14 +175,14 @@ bool zone_stat(const char *name, struct stat *status)
 
 uint8_t *zone_file_read(const char *name, struct tzif *tzif, char *why, size_t why_size)
 {
-    bool is_given = given_folder() != NULL;
+    bool is_given = given_folder() != nullptr;
     char path[PATH_MAX];
     size_t len = 0;
-    uint8_t *bytes = find_rules(name, path) ? read_tzif(path, &len) : NULL;
-    if (bytes != NULL && tzif_parse(bytes, len, tzif)) {
+    uint8_t *bytes = find_rules(name, path) ? read_tzif(path, &len) : nullptr;
+    if (bytes != nullptr && tzif_parse(bytes, len, tzif)) {
         return bytes;
     }
-    if (bytes != NULL) {
+    if (bytes != nullptr) {
         (void)snprintf(why, why_size, "the zone file %.150s is truncated or damaged: reinstall tzdata", path);
     } else if (is_given || zone_has_file("Etc/UTC")) {
         (void)snprintf(why, why_size, "there is no time zone \"%s\" in %.120s/%s", name, zones_folder(),
@@ -192,16 +192,16 @@ uint8_t *zone_file_read(const char *name, struct tzif *tzif, char *why, size_t w
                        "the time zone \"%s\" can't be looked up: install the package tzdata, or set TZDIR", name);
     }
     free(bytes);
-    return NULL;
+    return nullptr;
 }
 
 uint8_t *zone_file_read_path(const char *path, struct tzif *tzif)
 {
     size_t len = 0;
     uint8_t *bytes = read_tzif(path, &len);
-    if (bytes != NULL && !tzif_parse(bytes, len, tzif)) {
+    if (bytes != nullptr && !tzif_parse(bytes, len, tzif)) {
         free(bytes);
-        return NULL;
+        return nullptr;
     }
     return bytes;
 }
@@ -210,8 +210,8 @@ bool zone_file_respell(char *name)
 {
     char path[PATH_MAX];
     struct tzif tzif;
-    uint8_t *bytes = find_path(name, path) ? zone_file_read_path(path, &tzif) : NULL;
-    if (bytes == NULL) {
+    uint8_t *bytes = find_path(name, path) ? zone_file_read_path(path, &tzif) : nullptr;
+    if (bytes == nullptr) {
         return false;
     }
     free(bytes);

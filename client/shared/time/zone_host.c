@@ -16,8 +16,8 @@
 static const char *name_in_path(const char *path)
 {
     const char *name = strstr(path, "zoneinfo/");
-    if (name == NULL) {
-        return NULL;
+    if (name == nullptr) {
+        return nullptr;
     }
     name += strlen("zoneinfo/");
     return strncmp(name, "posix/", strlen("posix/")) == 0 ? name + strlen("posix/") : name;
@@ -25,7 +25,7 @@ static const char *name_in_path(const char *path)
 
 static bool keep(const char *found, char name[ZONE_NAME_BYTES])
 {
-    if (found == NULL || found[0] == 0 || strlen(found) >= ZONE_NAME_BYTES) {
+    if (found == nullptr || found[0] == 0 || strlen(found) >= ZONE_NAME_BYTES) {
         return false;
     }
     /* Use one spelling of UTC, so that hosts with different spellings don't declare different timetables. */
@@ -40,13 +40,13 @@ static bool keep(const char *found, char name[ZONE_NAME_BYTES])
 static bool is_stale(const char *name, const char *path)
 {
     const int64_t week_s = 604800;
-    const int64_t now_s = time(NULL);
+    const int64_t now_s = time(nullptr);
     struct zone named;
     struct tzif used;
     char why[256];
-    uint8_t *bytes = zone_make(&named, name, now_s, why, sizeof why) ? zone_file_read_path(path, &used) : NULL;
+    uint8_t *bytes = zone_make(&named, name, now_s, why, sizeof why) ? zone_file_read_path(path, &used) : nullptr;
     bool differs = false;
-    for (int64_t at_s = now_s; bytes != NULL && !differs && at_s <= now_s + 52 * week_s; at_s += week_s) {
+    for (int64_t at_s = now_s; bytes != nullptr && !differs && at_s <= now_s + 52 * week_s; at_s += week_s) {
         int64_t until_s;
         differs = tzif_offset(&used, at_s, &until_s) != zone_offset(&named, at_s);
     }
@@ -66,17 +66,17 @@ static bool name_of_file(const char *path, char name[ZONE_NAME_BYTES])
     char target[PATH_MAX] = "";
     return keep_for(path, name_in_path(path), name) ||
            (readlink(path, target, sizeof target - 1) > 0 && keep_for(path, name_in_path(target), name)) ||
-           (realpath(path, target) != NULL && keep_for(path, name_in_path(target), name));
+           (realpath(path, target) != nullptr && keep_for(path, name_in_path(target), name));
 }
 
 static bool name_in_etc_timezone(char name[ZONE_NAME_BYTES])
 {
     char line[ZONE_NAME_BYTES + 2] = "";
     FILE *file = fopen("/etc/timezone", "re");
-    if (file == NULL) {
+    if (file == nullptr) {
         return false;
     }
-    bool is_read = fgets(line, sizeof line, file) != NULL;
+    bool is_read = fgets(line, sizeof line, file) != nullptr;
     (void)fclose(file);
     line[strcspn(line, " \t\r\n")] = 0;
     return is_read && keep_for(LOCALTIME, line, name);
@@ -98,9 +98,9 @@ static bool name_of_system(char name[ZONE_NAME_BYTES], char *why, size_t why_siz
 
 bool zone_host_name(bool obeys_tz, char name[ZONE_NAME_BYTES], char *why, size_t why_size)
 {
-    const char *tz = obeys_tz ? getenv("TZ") : NULL;
-    tz = tz != NULL && tz[0] == ':' ? tz + 1 : tz;
-    if (tz == NULL || strcmp(tz, LOCALTIME) == 0) {
+    const char *tz = obeys_tz ? getenv("TZ") : nullptr;
+    tz = tz != nullptr && tz[0] == ':' ? tz + 1 : tz;
+    if (tz == nullptr || strcmp(tz, LOCALTIME) == 0) {
         return name_of_system(name, why, why_size);
     }
     if (tz[0] == '/' ? name_of_file(tz, name) : keep(tz[0] == 0 ? "UTC" : tz, name)) {

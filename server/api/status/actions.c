@@ -55,7 +55,7 @@ static void put_origin_and_time(struct json_writer *json, const struct action_im
 
 void render_ack(struct json_writer *json, const char *key, const struct action_image *ack)
 {
-    if (ack != NULL) {
+    if (ack != nullptr) {
         json_begin(json, key, '{');
         put_origin_and_time(json, ack, ack->ttl_ms != 0 ? ack->ttl_ms : LIMIT_ACK_MS);
         json_put_flag(json, "until_success", ack->ttl_ms == 0);
@@ -70,8 +70,8 @@ void api_render_actions(const struct lock_table *table, const struct api_request
     struct json_writer json = answer_begin(answer, 200);
     json_begin(&json, "actions", '[');
     const struct action_image *action;
-    for (size_t n = 0; n < request->list.limit && (action = lock_table_next_action(table, &query)) != NULL; n++) {
-        json_begin(&json, NULL, '{');
+    for (size_t n = 0; n < request->list.limit && (action = lock_table_next_action(table, &query)) != nullptr; n++) {
+        json_begin(&json, nullptr, '{');
         json_put_word(&json, "action", action_name(action));
         json_put_text(&json, "subject", action->subject);
         json_put_text_or_null(&json, "host", action->host);
@@ -81,6 +81,6 @@ void api_render_actions(const struct lock_table *table, const struct api_request
     json_end(&json, ']');
     char last[24];
     (void)snprintf(last, sizeof last, "%" PRIu64, query.after);
-    json_put_text_or_null(&json, "next", slice_of(lock_table_next_action(table, &query) != NULL ? last : NULL));
+    json_put_text_or_null(&json, "next", slice_of(lock_table_next_action(table, &query) != nullptr ? last : nullptr));
     answer_end(&json);
 }

@@ -19,7 +19,7 @@ static void print_id(const uint8_t id[16], char text[ID_TEXT_BYTES])
 
 static void put_node(struct json_writer *json, const struct api_node *node)
 {
-    json_begin(json, NULL, '{');
+    json_begin(json, nullptr, '{');
     json_put_word(json, "name", node->name);
     json_put_word(json, "role", node->role);
     json_put_word(json, "http", node->http);
@@ -52,7 +52,7 @@ void api_render_cluster(const struct api_cluster *cluster, struct api_answer *an
         put_node(&json, &cluster->nodes[i]);
     }
     json_end(&json, ']');
-    if (cluster->change != NULL) {
+    if (cluster->change != nullptr) {
         json_begin(&json, "change", '{');
         json_put_text(&json, "name", cluster->change->name);
         json_put_word(&json, "state", member_step_name(cluster->change->step));
@@ -60,7 +60,7 @@ void api_render_cluster(const struct api_cluster *cluster, struct api_answer *an
     } else {
         json_put_null(&json, "change");
     }
-    if (cluster->token_role != NULL) {
+    if (cluster->token_role != nullptr) {
         json_put_word(&json, "token_role", cluster->token_role);
     }
     answer_end(&json);
@@ -76,7 +76,7 @@ void api_render_joining(const struct outcome *outcome, const struct api_cluster 
     json_put_word(&json, "cluster_id", id);
     json_begin(&json, "members", '[');
     for (size_t i = 0; i < cluster->n_nodes; i++) {
-        json_begin(&json, NULL, '{');
+        json_begin(&json, nullptr, '{');
         json_put_word(&json, "name", cluster->nodes[i].name);
         json_put_word(&json, "http", cluster->nodes[i].http);
         json_put_word(&json, "raft", cluster->nodes[i].raft);
@@ -93,7 +93,7 @@ void api_render_join(const struct api_join *join, struct buffer *body)
     char incarnation[ID_TEXT_BYTES];
     print_id(join->incarnation, incarnation);
     struct json_writer json = {.text = body};
-    json_begin(&json, NULL, '{');
+    json_begin(&json, nullptr, '{');
     json_put_word(&json, "name", join->name);
     json_put_word(&json, "incarnation", incarnation);
     json_put_word(&json, "http", join->http);
@@ -111,7 +111,7 @@ static struct slice field_text(const json_t *root, const char *key)
 bool api_parse_joined(unsigned status, struct slice body, struct api_joined *joined, struct error_text *why)
 {
     json_error_t error;
-    json_t *root = body.len == 0 ? NULL : json_loadb((const char *)body.base, body.len, 0, &error);
+    json_t *root = body.len == 0 ? nullptr : json_loadb((const char *)body.base, body.len, 0, &error);
     json_int_t id = json_integer_value(json_object_get(root, "id"));
     bool is_joined = status == 202 && id > 0 &&
                      hexadecimal_parse(field_text(root, "cluster_id"), joined->cluster_id, sizeof joined->cluster_id);

@@ -100,7 +100,7 @@ static void put_failed_hosts(struct json_writer *json, const struct job_status *
     if (job->n_failed_hosts > 0) {
         json_begin(json, "failed_hosts", '[');
         for (size_t i = 0; i < job->n_failed_hosts; i++) {
-            json_put_text(json, NULL, job->failed_hosts[i]);
+            json_put_text(json, nullptr, job->failed_hosts[i]);
         }
         json_end(json, ']');
     }
@@ -111,7 +111,7 @@ static void put_holders(struct json_writer *json, const struct job_status *job)
     json_put_flag(json, "running", job->n_holders > 0);
     json_begin(json, "holders", '[');
     for (const struct job_holder *holder = job->holders; holder < job->holders + job->n_holders; holder++) {
-        json_begin(json, NULL, '{');
+        json_begin(json, nullptr, '{');
         json_put_text(json, "holder", holder->holder);
         json_put_number(json, "token", holder->token);
         json_put_text_or_null(json, "occurrence", holder->occurrence);
@@ -130,7 +130,7 @@ static void put_planned_pauses(struct json_writer *json, const struct job_status
     json_begin(json, "planned_pauses", '[');
     for (size_t i = 0; i < job->n_planned_pauses; i++) {
         const struct planned_pause *pause = job->planned_pauses[i];
-        json_begin(json, NULL, '{');
+        json_begin(json, nullptr, '{');
         render_plan_fields(json, pause);
         json_put_flag_if_set(json, "partial", planned_pause_is_of_participants(pause, job->id));
         json_end(json, '}');
@@ -167,12 +167,12 @@ static void put_constraints(struct json_writer *json, const struct constraints *
         json_put_null(json, "parallel");
     }
     json_put_number_or_null(json, "pause_ms", is_rolling, constraints->pause_ms);
-    json_put_text_or_null(json, "on_error", slice_of(!is_rolling ? NULL : constraints->halts ? "stop" : "continue"));
+    json_put_text_or_null(json, "on_error", slice_of(!is_rolling ? nullptr : constraints->halts ? "stop" : "continue"));
     json_put_text_or_null(json, "group", constraints->group);
     json_begin(json, "after", '[');
     struct slice parents = constraints->after;
     for (struct slice parent; lines_next(&parents, &parent);) {
-        json_put_text(json, NULL, parent);
+        json_put_text(json, nullptr, parent);
     }
     json_end(json, ']');
     render_round_keys(json, constraints);
@@ -205,7 +205,7 @@ static void put_run_as_firing(struct json_writer *json, const struct job_firing 
     json_put_instant(json, "planned_at", record->started_wall_ms);
     json_put_text_or_null(json, "occurrence", run->occurrence);
     json_put_word(json, "state", firing_state_name(record->state));
-    json_put_text_or_null(json, "reason", slice_of(has_reason ? firing_reason_name(record->reason) : NULL));
+    json_put_text_or_null(json, "reason", slice_of(has_reason ? firing_reason_name(record->reason) : nullptr));
     json_put_number(json, "attempts", record->attempts);
     json_put_text(json, "holder", record->holder);
     json_put_number(json, "token", record->token);
@@ -222,7 +222,7 @@ static void put_detail(struct json_writer *json, const struct api_job_detail *de
 {
     json_begin(json, "recent", '[');
     for (const struct job_firing *firing = detail->recent; firing < detail->recent + detail->n_recent; firing++) {
-        json_begin(json, NULL, '{');
+        json_begin(json, nullptr, '{');
         if (slice_is_present(firing->host)) {
             json_put_text(json, "host", firing->host);
         }
@@ -236,14 +236,14 @@ static void put_detail(struct json_writer *json, const struct api_job_detail *de
     json_end(json, ']');
     json_begin(json, "upcoming", '[');
     for (size_t i = 0; i < detail->n_upcoming; i++) {
-        json_put_instant(json, NULL, detail->upcoming_s[i] * 1000);
+        json_put_instant(json, nullptr, detail->upcoming_s[i] * 1000);
     }
     json_end(json, ']');
     json_begin(json, "hosts", '[');
     for (const struct job_host *host = detail->hosts; host < detail->hosts + detail->n_hosts; host++) {
-        json_begin(json, NULL, '{');
+        json_begin(json, nullptr, '{');
         json_put_text(json, "name", host->name);
-        json_put_text_or_null(json, "state", slice_of(host->has_agent ? agent_state_name(host->state) : NULL));
+        json_put_text_or_null(json, "state", slice_of(host->has_agent ? agent_state_name(host->state) : nullptr));
         json_put_flag(json, "drained", host->is_drained);
         json_put_flag_if_set(json, "rebooting", host->is_rebooting);
         json_put_text_or_null(json, "cannot_start", host->cannot_start);
@@ -293,11 +293,11 @@ static void put_job_fields(struct json_writer *json, const struct job_status *jo
     json_put_flag_if_set(json, "host_failed", job->has_host_failed);
     render_round(json, "round", job->whole_round);
     struct advice advice = job_advice(job);
-    if (advice.has_action || advice.purpose != NULL) {
+    if (advice.has_action || advice.purpose != nullptr) {
         render_advice(json, "next_commands", &advice);
     }
     advice_close(&advice);
-    if (detail != NULL) {
+    if (detail != nullptr) {
         put_detail(json, detail);
         put_problems(json, job);
     }
@@ -321,7 +321,7 @@ void api_render_jobs_begin(struct api_answer *answer)
 void api_render_jobs_item(const struct job_status *job, const struct api_job_detail *detail, struct api_answer *answer)
 {
     struct json_writer json = {.text = &answer->body, .follows = answer->body.base[answer->body.len - 1] != '['};
-    json_begin(&json, NULL, '{');
+    json_begin(&json, nullptr, '{');
     put_job_fields(&json, job, detail);
     json_end(&json, '}');
 }

@@ -10,7 +10,7 @@ static void render_lines(struct json_writer *json, const char *key, const struct
     struct slice rest = buffer_slice(lines);
     json_begin(json, key, '[');
     for (struct slice line; lines_next(&rest, &line);) {
-        json_put_text(json, NULL, line);
+        json_put_text(json, nullptr, line);
     }
     json_end(json, ']');
 }
@@ -21,11 +21,11 @@ void render_advice(struct json_writer *json, const char *key, const struct advic
     json_begin(json, key, '[');
     if (advice->has_action) {
         advised_action_render(&advice->action, &line);
-        json_put_text(json, NULL, buffer_slice(&line));
+        json_put_text(json, nullptr, buffer_slice(&line));
         buffer_clear(&line);
     }
     json_end(json, ']');
-    if (advice->purpose != NULL) {
+    if (advice->purpose != nullptr) {
         buffer_printf(&line, "%s: ", advice->purpose);
         advised_action_render(&advice->alternative, &line);
         json_put_text(json, "alternative", buffer_slice(&line));
@@ -42,7 +42,7 @@ static void put_text_if_present(struct json_writer *json, const char *key, struc
 
 static void put_option(void *json, const char *name, struct slice value)
 {
-    json_begin(json, NULL, '{');
+    json_begin(json, nullptr, '{');
     json_put_word(json, "name", name);
     json_put_text_or_null(json, "value", value);
     json_end(json, '}');
@@ -82,17 +82,17 @@ static void put_actions(struct json_writer *json, const struct advice *advice)
 {
     json_begin(json, "actions", '[');
     if (advice->has_action) {
-        put_action(json, NULL, &advice->action, NULL);
+        put_action(json, nullptr, &advice->action, nullptr);
     }
     json_end(json, ']');
-    if (advice->purpose != NULL) {
+    if (advice->purpose != nullptr) {
         put_action(json, "alternative_action", &advice->alternative, advice->purpose);
     }
 }
 
 static void put_entry(struct json_writer *json, const struct problem *problem)
 {
-    json_begin(json, NULL, '{');
+    json_begin(json, nullptr, '{');
     json_put_word(json, "kind", problem_kind_names[problem->kind]);
     json_put_text_or_null(json, "name", problem_name(problem));
     json_put_word(json, "code", problem->code);
@@ -102,7 +102,7 @@ static void put_entry(struct json_writer *json, const struct problem *problem)
     render_lines(json, "hosts", &problem->hosts);
     render_advice(json, "next", &problem->advice);
     json_put_flag(json, "acknowledged", problem->is_acknowledged);
-    json_put_text_or_null(json, "host", problem->host.len > 0 ? buffer_slice(&problem->host) : slice_of(NULL));
+    json_put_text_or_null(json, "host", problem->host.len > 0 ? buffer_slice(&problem->host) : slice_of(nullptr));
     json_put_number(json, "alert_after_ms", problem->alert_after_ms);
     put_actions(json, &problem->advice);
     json_end(json, '}');

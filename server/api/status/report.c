@@ -16,7 +16,7 @@ static const char *agent_word(const struct report_row *row)
     if (row->host.has_agent) {
         return agent_state_name(row->host.state);
     }
-    return row->has_vanished ? "forgotten" : NULL;
+    return row->has_vanished ? "forgotten" : nullptr;
 }
 
 static void put_last_result(struct json_writer *json, const struct report_row *row)
@@ -31,7 +31,7 @@ static void put_last_result(struct json_writer *json, const struct report_row *r
     json_put_word(json, "state", round_result_names[note->result]);
     json_put_instant(json, "at", turn_wall_ms(&row->turn));
     json_put_text_or_null(json, "reason",
-                          slice_of(has_reason ? firing_shown_reason(note->reason, note->ttl_refusal) : NULL));
+                          slice_of(has_reason ? firing_shown_reason(note->reason, note->ttl_refusal) : nullptr));
     if (note->has_exit_code) {
         json_put_signed(json, "exit_code", note->exit_code);
     }
@@ -52,7 +52,7 @@ void api_render_report_begin(int64_t wall_ms, struct api_answer *answer)
 void api_render_report_row(const struct report_row *row, struct api_answer *answer)
 {
     struct json_writer json = {.text = &answer->body, .follows = answer->body.base[answer->body.len - 1] != '['};
-    json_begin(&json, NULL, '{');
+    json_begin(&json, nullptr, '{');
     json_put_text(&json, "job", row->job);
     json_put_text(&json, "host", row->host.name);
     json_put_instant_or_null(&json, "last_success_at", row->success_wall_ms != 0, row->success_wall_ms);
@@ -72,6 +72,6 @@ void api_render_report_end(const struct report_reader *reader, struct api_answer
 {
     struct json_writer json = {.text = &answer->body};
     json_end(&json, ']');
-    json_put_text_or_null(&json, "next", reader->has_more ? name_copy_get(&reader->last) : slice_of(NULL));
+    json_put_text_or_null(&json, "next", reader->has_more ? name_copy_get(&reader->last) : slice_of(nullptr));
     answer_end(&json);
 }

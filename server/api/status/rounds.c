@@ -80,7 +80,7 @@ static const char *const reason_words[FIRING_REASONS] = {[FIRING_REASON_GROUP_FU
 static void describe_note(const struct round_note *note, struct buffer *text)
 {
     const struct slice host = name_copy_get(&note->host);
-    const char *reason = reason_words[note->reason] != NULL ? reason_words[note->reason]
+    const char *reason = reason_words[note->reason] != nullptr ? reason_words[note->reason]
                                                             : firing_shown_reason(note->reason, note->ttl_refusal);
     buffer_printf(text, "%.*s ", SLICE_PRINT(host));
     if (note->step != TURN_PLAIN) {
@@ -209,10 +209,10 @@ void api_render_rounds_host(const struct round *round, struct slice host, const 
 {
     struct json_writer json = {.text = &answer->body, .follows = answer->body.base[answer->body.len - 1] != '['};
     if (round->n_hosts == 1) {
-        json_begin(&json, NULL, '{');
+        json_begin(&json, nullptr, '{');
         json_begin(&json, "hosts", '[');
     }
-    json_begin(&json, NULL, '{');
+    json_begin(&json, nullptr, '{');
     json_put_text(&json, "host", host);
     render_firing_fields(&json, firing);
     if (round->latest.has_stage) {

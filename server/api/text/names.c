@@ -57,11 +57,11 @@ static int hex_digit(uint8_t c)
 bool percent_decode(struct slice encoded, struct arena *arena, struct slice *decoded)
 {
     *decoded = encoded;
-    if (memchr(encoded.base, '%', encoded.len) == NULL) {
+    if (memchr(encoded.base, '%', encoded.len) == nullptr) {
         return true;
     }
     uint8_t *out = arena_alloc(arena, encoded.len);
-    if (out == NULL) {
+    if (out == nullptr) {
         return false;
     }
     size_t n = 0;

@@ -7,7 +7,7 @@
 #include "base/slice.h"
 
 #define NAME_FORM "1 to 256 bytes of A-Z a-z 0-9 . _ : @ ~ -, and begins with a letter or a digit."
-_Static_assert(LIMIT_NAME_BYTES == 256, "as it is said there");
+static_assert(LIMIT_NAME_BYTES == 256, "as it is said there");
 
 /* A schedule id is 1 to LIMIT_NAME_BYTES bytes of A-Z a-z 0-9 . _ : @ ~ -, and begins with a letter or a digit. */
 bool schedule_id_is_valid(struct slice name);

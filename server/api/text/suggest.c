@@ -25,14 +25,14 @@ static void fold(struct slice name, char folded[FOLDED_BYTES])
 static bool is_in_milliseconds(const char *name)
 {
     const char *unit = strrchr(name, '_');
-    return unit != NULL && strcmp(unit, "_ms") == 0;
+    return unit != nullptr && strcmp(unit, "_ms") == 0;
 }
 
 /* Whether one of two folded names contains the other, as safety_margin_ms contains "margin" and ttl_seconds contains
  * "ttl". Both must have at least MIN_PART_BYTES bytes. */
 static bool is_part(const char *a, const char *b)
 {
-    return strlen(a) >= MIN_PART_BYTES && strlen(b) >= MIN_PART_BYTES && (strstr(a, b) != NULL || strstr(b, a) != NULL);
+    return strlen(a) >= MIN_PART_BYTES && strlen(b) >= MIN_PART_BYTES && (strstr(a, b) != nullptr || strstr(b, a) != nullptr);
 }
 
 /* Returns how far `typed`, which must already be folded, is from the known `name`. Returns SIZE_MAX if the two are too
@@ -60,7 +60,7 @@ void suggest_name(struct slice unknown, const char *const *known, size_t n, char
 {
     char typed[FOLDED_BYTES];
     fold(unknown, typed);
-    const char *nearest = NULL;
+    const char *nearest = nullptr;
     size_t least = SIZE_MAX;
     for (size_t i = 0; i < n; i++) {
         size_t cost = distance(typed, known[i]);
@@ -69,7 +69,7 @@ void suggest_name(struct slice unknown, const char *const *known, size_t n, char
             nearest = known[i];
         }
     }
-    if (nearest == NULL) {
+    if (nearest == nullptr) {
         list_names(known, n, sentence);
         return;
     }

@@ -12,9 +12,9 @@
  * text and the separator. */
 static struct slice take_until(struct slice *rest, char separator)
 {
-    const uint8_t *end = rest->len == 0 ? NULL : memchr(rest->base, separator, rest->len);
-    struct slice taken = {.base = rest->base, .len = end == NULL ? rest->len : (size_t)(end - rest->base)};
-    size_t used = taken.len + (end != NULL);
+    const uint8_t *end = rest->len == 0 ? nullptr : memchr(rest->base, separator, rest->len);
+    struct slice taken = {.base = rest->base, .len = end == nullptr ? rest->len : (size_t)(end - rest->base)};
+    size_t used = taken.len + (end != nullptr);
     if (used > 0) {
         *rest = (struct slice){.base = rest->base + used, .len = rest->len - used};
     }
@@ -60,8 +60,8 @@ static bool is_printable(struct slice text)
 const char *urlencoded_decode(struct slice encoded, struct arena *arena)
 {
     uint8_t *spaced = arena_alloc(arena, encoded.len + 1);
-    if (spaced == NULL) {
-        return NULL;
+    if (spaced == nullptr) {
+        return nullptr;
     }
     for (size_t i = 0; i < encoded.len; i++) {
         spaced[i] = encoded.base[i] == '+' ? ' ' : encoded.base[i];
@@ -69,7 +69,7 @@ const char *urlencoded_decode(struct slice encoded, struct arena *arena)
     struct slice decoded;
     if (!percent_decode((struct slice){.base = spaced, .len = encoded.len}, arena, &decoded) ||
         !is_printable(decoded)) {
-        return NULL;
+        return nullptr;
     }
     return (const char *)arena_copy(arena, decoded).base;
 }

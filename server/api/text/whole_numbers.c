@@ -18,7 +18,7 @@
 
 static bool is_one_of(uint8_t byte, const char *set)
 {
-    return strchr(set, byte) != NULL;
+    return strchr(set, byte) != nullptr;
 }
 
 /* Returns the next literal in `rest` that has a fraction or an exponent, without its sign, and advances `rest` past it.
@@ -96,7 +96,7 @@ static void visit(struct walk *walk, json_t *value, bool has_fields)
     for (size_t i = 0; i < json_array_size(value); i++) {
         visit(walk, json_array_get(value, i), value == walk->array);
     }
-    for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at)) {
+    for (void *at = json_object_iter(value); at != nullptr; at = json_object_iter_next(value, at)) {
         json_t *field = json_object_iter_value(at);
         if (!has_fields || !json_is_real(field)) {
             const char *key = json_object_iter_key(at);
@@ -111,6 +111,6 @@ static void visit(struct walk *walk, json_t *value, bool has_fields)
 
 void whole_numbers_to_integers(json_t *root, struct slice body, const char *array)
 {
-    struct walk walk = {.rest = body, .array = array == NULL ? NULL : json_object_get(root, array)};
+    struct walk walk = {.rest = body, .array = array == nullptr ? nullptr : json_object_get(root, array)};
     visit(&walk, root, true);
 }

@@ -112,7 +112,7 @@ static struct slice message_of_refusal(const struct acquisition *acquisition)
     if (acquisition->code == OUTCOME_DECLINED) {
         return acquisition->command->decline_message;
     }
-    return outcome_has_blocker(acquisition->code) ? acquire_blocker_view(acquisition).message : slice_of(NULL);
+    return outcome_has_blocker(acquisition->code) ? acquire_blocker_view(acquisition).message : slice_of(nullptr);
 }
 
 /* Whether an undrained host would not be refused for a parent that was paused or skipped. */
@@ -174,7 +174,7 @@ struct traces acquire_leave_traces(const struct acquisition *acquisition)
         request.is_of_parent = acquisition->code == OUTCOME_PARENT_SKIPPED;
         request.is_overlap_skip = acquisition->is_overlap_skip;
         request.is_frozen_skip = acquisition->command->decline == FIRING_REASON_SKIPPED &&
-                                 (acquisition->code == OUTCOME_FROZEN || acquisition->drain != NULL);
+                                 (acquisition->code == OUTCOME_FROZEN || acquisition->drain != nullptr);
         const struct schedule_image *image = &acquisition->draft->image;
         request.has_host_pause =
             freezes_pause_host(acquisition->table, image->id, image->rolling.constraints.job, acquisition->pause);
@@ -247,7 +247,7 @@ static uint32_t count_attempt(struct acquisition *acquisition, uint64_t token)
         return 0;
     }
     struct occurrence_image *record = acquisition->history.newest;
-    if (record == NULL) {
+    if (record == nullptr) {
         record = draft_add_occurrence(acquisition->draft, &acquisition->key);
     }
     record->run_token = token;
@@ -302,7 +302,7 @@ static void acquire_grant(struct acquisition *acquisition, struct outcome *outco
     firing_note_grant(table, &request);
     draft_trim(draft, token, &table->numbers);
     table->held++;
-    if (slice_is_present(grant.group) && acquisition->group == NULL) {
+    if (slice_is_present(grant.group) && acquisition->group == nullptr) {
         groups_add(table, &(struct group_image){.name = grant.group, .slots = 1, .is_implicit = true});
     }
     table_keep(table, acquisition->handle, draft);
@@ -361,7 +361,7 @@ void acquire_show(struct acquisition *acquisition, struct outcome *outcome)
         break;
     case OUTCOME_FROZEN:
         outcome->has_freeze = true;
-        outcome->freeze = acquisition->freeze != NULL ? freeze_view_of(table, acquisition->freeze)
+        outcome->freeze = acquisition->freeze != nullptr ? freeze_view_of(table, acquisition->freeze)
                                                       : planned_pause_view(table, acquisition->pause);
         break;
     case OUTCOME_DRAINED:
@@ -396,7 +396,7 @@ struct put_timetable_command acquire_as_put(const struct acquire_command *comman
     static const struct declaration none = {0};
     return (struct put_timetable_command){.schedule_id = command->schedule_id,
                                           .holder = command->holder,
-                                          .declaration = command->declaration != NULL ? *command->declaration : none,
+                                          .declaration = command->declaration != nullptr ? *command->declaration : none,
                                           .facts = command->facts,
                                           .needs_policy = command->needs_policy,
                                           .quota_prefixes = command->quota_prefixes,
@@ -413,7 +413,7 @@ bool acquire_declares_as_admin(const struct acquire_command *command)
 
 static struct declared acquire_declare(struct lock_table *table, bool no_growth, const struct acquire_command *command)
 {
-    if (command->declaration == NULL || !acquire_is_well_formed(command)) {
+    if (command->declaration == nullptr || !acquire_is_well_formed(command)) {
         return (struct declared){.status = DECLARATION_NONE};
     }
     if (acquire_declares_as_admin(command)) {

@@ -63,12 +63,12 @@ static const char *field_out_of_bounds(const struct acquire_command *command)
     if (command->has_stage && command->stage > LIMIT_STAGE) {
         return "stage";
     }
-    return command->metadata.len > LIMIT_METADATA_BYTES ? "metadata" : NULL;
+    return command->metadata.len > LIMIT_METADATA_BYTES ? "metadata" : nullptr;
 }
 
 bool acquire_is_well_formed(const struct acquire_command *command)
 {
-    return field_out_of_bounds(command) == NULL;
+    return field_out_of_bounds(command) == nullptr;
 }
 
 /* ---- a repeated idempotency key ---- */
@@ -138,8 +138,8 @@ static bool acquire_is_repeat(struct acquisition *acquisition)
     const struct acquire_command *command = acquisition->command;
     const struct run_image *run = draft_find_run_by_key(acquisition->draft, command->idempotency_key);
     bool has_lapsed =
-        run != NULL && run->is_unconfirmed && !schedule_image_has_grant(&acquisition->draft->image, run->token);
-    if (run == NULL || (has_lapsed && command->is_provisional) || command->decline != FIRING_REASON_NONE) {
+        run != nullptr && run->is_unconfirmed && !schedule_image_has_grant(&acquisition->draft->image, run->token);
+    if (run == nullptr || (has_lapsed && command->is_provisional) || command->decline != FIRING_REASON_NONE) {
         acquisition->fingerprint = fingerprint_of(command, command->occurrence);
         return false;
     }
@@ -164,8 +164,8 @@ static bool acquire_is_held_already(struct acquisition *acquisition)
 {
     struct schedule_draft *draft = acquisition->draft;
     const struct grant_image *grant =
-        acquisition->command->is_endless ? draft_find_endless(draft, acquisition->command->holder) : NULL;
-    if (grant == NULL) {
+        acquisition->command->is_endless ? draft_find_endless(draft, acquisition->command->holder) : nullptr;
+    if (grant == nullptr) {
         return false;
     }
     if (acquire_refuses_freeze(acquisition)) {
@@ -283,7 +283,7 @@ static bool acquire_refuses_hurry(struct acquisition *acquisition)
 static bool acquire_refuses_quota(struct acquisition *acquisition)
 {
     const struct acquire_command *command = acquisition->command;
-    if (acquisition->handle != NULL ||
+    if (acquisition->handle != nullptr ||
         !table_quota_is_reached(acquisition->table, command->quota_prefixes, command->max_schedules)) {
         return false;
     }
@@ -295,15 +295,15 @@ static bool acquire_refuses_growth(struct acquisition *acquisition, bool no_grow
 {
     const struct lock_table *table = acquisition->table;
     const struct acquire_command *command = acquisition->command;
-    bool is_new = acquisition->handle == NULL;
+    bool is_new = acquisition->handle == nullptr;
     const struct grant_growth grant = {.command = command,
                                        .occurrence = acquisition->key.name,
                                        .group = acquisition->in_force.group,
                                        .has_new_schedule = is_new,
                                        .has_new_occurrence = slice_is_present(acquisition->key.name) &&
-                                                             acquisition->history.newest == NULL};
+                                                             acquisition->history.newest == nullptr};
     const struct group_image group = {.name = acquisition->in_force.group};
-    bool needs_group = slice_is_present(group.name) && acquisition->group == NULL && !acquisition->is_preview;
+    bool needs_group = slice_is_present(group.name) && acquisition->group == nullptr && !acquisition->is_preview;
     if (needs_group && table->groups.by_name.count >= LIMIT_GROUPS) {
         acquisition->field = "groups";
         return refuse(acquisition, OUTCOME_CAPACITY);
@@ -321,7 +321,7 @@ static bool acquire_refuses_growth(struct acquisition *acquisition, bool no_grow
 static bool acquire_refuses_form(struct acquisition *acquisition)
 {
     acquisition->field = field_out_of_bounds(acquisition->command);
-    return refuse_if(acquisition->field != NULL, acquisition, OUTCOME_INVALID_FIELD);
+    return refuse_if(acquisition->field != nullptr, acquisition, OUTCOME_INVALID_FIELD);
 }
 
 static bool acquire_refuses_unknown(struct acquisition *acquisition)

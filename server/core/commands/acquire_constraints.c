@@ -47,7 +47,7 @@ bool acquire_refuses_drain(struct acquisition *acquisition)
         return false;
     }
     acquisition->drain = drains_find(acquisition->table, acquisition->command->holder);
-    return refuse_if(acquisition->drain != NULL, acquisition, OUTCOME_DRAINED);
+    return refuse_if(acquisition->drain != nullptr, acquisition, OUTCOME_DRAINED);
 }
 
 /* Only a participant's own host may acquire JOB@HOST, because the run of another holder would count as that host's. */
@@ -112,8 +112,8 @@ static bool came_due_in_pause(const struct acquisition *acquisition)
 {
     size_t position =
         slice_is_present(acquisition->key.name) ? ledger_find(acquisition->draft, &acquisition->key) : LEDGER_NONE;
-    const struct firing_image *record = position != LEDGER_NONE ? &acquisition->draft->firings[position] : NULL;
-    return record != NULL && record->reason == FIRING_REASON_FROZEN && !record->is_paused_later;
+    const struct firing_image *record = position != LEDGER_NONE ? &acquisition->draft->firings[position] : nullptr;
+    return record != nullptr && record->reason == FIRING_REASON_FROZEN && !record->is_paused_later;
 }
 
 /* Refuses unless all parents have succeeded. A failed host's retry is exempt, because the parents had succeeded for the
@@ -167,7 +167,7 @@ static struct slots slots_of_job(const struct acquisition *acquisition)
 static struct slots slots_of_group(const struct lock_table *table, struct slice name)
 {
     const struct table_group *group = groups_find(table, name);
-    return (struct slots){group == NULL ? 1 : group->slots, group == NULL ? 0 : group->use->held,
+    return (struct slots){group == nullptr ? 1 : group->slots, group == nullptr ? 0 : group->use->held,
                           pool_of(POOL_GROUP_TURN_PAUSE_END, name)};
 }
 
@@ -268,14 +268,14 @@ void acquire_show_full_job(const struct acquisition *acquisition, struct outcome
                                          .held = job_count_grants(table, job),
                                          .schedules = pool_count(table, pool_of(POOL_PARTICIPANT, job), 0)};
     const struct table_handle *plain = table_find(table, job);
-    if (plain != NULL) {
+    if (plain != nullptr) {
         schedule_unpack(table_schedule(table, plain), &table->other);
         for (size_t i = 0; i < table->other.image.n_grants && i < LIMIT_GROUP_HOLDERS; i++) {
             outcome_add_group_holder(outcome, table, table->other.grants[i].token);
         }
     }
     struct pool_cursor at = pool_seek(table, pool_of(POOL_GRANT, job), 0);
-    for (const struct pool_mark *mark; outcome->n_holders < LIMIT_GROUP_HOLDERS && (mark = pool_next(&at)) != NULL;) {
+    for (const struct pool_mark *mark; outcome->n_holders < LIMIT_GROUP_HOLDERS && (mark = pool_next(&at)) != nullptr;) {
         schedule_unpack(table_schedule_at(table, mark->entry->slot), &table->other);
         outcome_add_group_holder(outcome, table, mark->value);
     }

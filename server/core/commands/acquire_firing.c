@@ -53,7 +53,7 @@ static const struct run_image *run_of_success(struct acquisition *acquisition)
 {
     const struct run_image *run = draft_find_run(acquisition->draft, acquisition->history.success->run_token);
     if (acquisition->table->numbers.rules_version < RULES_VERSION_FIRINGS ||
-        (run != NULL && run_closes_occurrence(run))) {
+        (run != nullptr && run_closes_occurrence(run))) {
         return run;
     }
     return draft_find_runs(acquisition->draft, &acquisition->key).closing;
@@ -76,7 +76,7 @@ static bool acquire_refuses_doubt(struct acquisition *acquisition)
 static bool acquire_refuses_joined(struct acquisition *acquisition)
 {
     struct schedule_draft *draft = acquisition->draft;
-    for (const struct firing_image *other = NULL; (other = joined_next(draft, &acquisition->key, other)) != NULL;) {
+    for (const struct firing_image *other = nullptr; (other = joined_next(draft, &acquisition->key, other)) != nullptr;) {
         if (other->state == FIRING_SUCCEEDED) {
             acquisition->run = draft_find_run(draft, other->token);
             return refuse(acquisition, OUTCOME_OCCURRENCE_DONE);
@@ -96,7 +96,7 @@ static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct o
     const struct occurrence_history *history = &acquisition->history;
     acquisition->key = asked;
     acquisition->history = draft_find_history(draft, key, numbers->rules_version);
-    if (history->success != NULL) {
+    if (history->success != nullptr) {
         acquisition->run = run_of_success(acquisition);
         return refuse(acquisition, OUTCOME_OCCURRENCE_DONE);
     }
@@ -112,7 +112,7 @@ static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct o
         acquisition->is_below_floor = true;
         return refuse(acquisition, OUTCOME_OCCURRENCE_DONE);
     }
-    if (history->newest != NULL) {
+    if (history->newest != nullptr) {
         acquisition->run = draft_find_run(draft, history->newest->run_token);
         if (history->is_stopped || history->attempts >= job_max_attempts(acquisition->table)) {
             return refuse(acquisition, OUTCOME_ATTEMPTS_EXHAUSTED);
@@ -127,7 +127,7 @@ static bool acquire_refuses_occurrence(struct acquisition *acquisition, struct o
 
 static bool is_from_outdated_host(const struct acquisition *acquisition)
 {
-    if (!acquisition->is_preview || acquisition->command->declaration == NULL) {
+    if (!acquisition->is_preview || acquisition->command->declaration == nullptr) {
         return acquisition->is_outdated;
     }
     const struct put_timetable_command put = acquire_as_put(acquisition->command);
@@ -146,7 +146,7 @@ static int64_t find_stray_s(const struct acquisition *acquisition)
 static bool acquire_refuses_named_stray(struct acquisition *acquisition, int64_t stray_s)
 {
     const struct firing_image *granted = ledger_find_granted(acquisition->draft, stray_s);
-    if (granted == NULL || acquisition->table->numbers.wall_ms >= granted->window_end_ms) {
+    if (granted == nullptr || acquisition->table->numbers.wall_ms >= granted->window_end_ms) {
         return refuse(acquisition, OUTCOME_TIMETABLE_OUTDATED);
     }
     return acquire_refuses_occurrence(acquisition, key_of(acquisition, firing_name(granted, acquisition->name)));
@@ -163,7 +163,7 @@ static bool acquire_refuses_stray(struct acquisition *acquisition)
         return refuse_if(was_outdated || is_from_outdated_host(acquisition), acquisition, OUTCOME_NOT_READY);
     }
     int64_t stray_s = find_stray_s(acquisition);
-    return refuse_if(stray_s != 0 && ledger_find_granted(acquisition->draft, stray_s) == NULL, acquisition,
+    return refuse_if(stray_s != 0 && ledger_find_granted(acquisition->draft, stray_s) == nullptr, acquisition,
                      OUTCOME_TIMETABLE_OUTDATED);
 }
 
@@ -188,7 +188,7 @@ static bool acquire_refuses_instant(struct acquisition *acquisition, const struc
     const struct acquire_command *command = acquisition->command;
     const struct firing_image *granted =
         firing_granted_elsewhere(acquisition->draft, key, &command->facts, !slice_is_present(command->occurrence));
-    if (granted == NULL) {
+    if (granted == nullptr) {
         return acquire_refuses_occurrence(acquisition, *key);
     }
     return acquire_refuses_occurrence(acquisition, key_of(acquisition, firing_name(granted, acquisition->name)));
@@ -231,11 +231,11 @@ static bool acquire_refuses_naming(struct acquisition *acquisition)
         return false;
     }
     const struct firing_image *trigger = firing_waiting_trigger(acquisition->table, acquisition->command->knows_reruns);
-    if (acquisition->code == OUTCOME_LOCK_HELD || trigger == NULL) {
+    if (acquisition->code == OUTCOME_LOCK_HELD || trigger == nullptr) {
         return true;
     }
     acquisition->code = OUTCOME_DONE;
-    acquisition->run = NULL;
+    acquisition->run = nullptr;
     acquisition->is_below_floor = false;
     acquisition->is_in_doubt = false;
     acquisition->next_s = 0;
@@ -355,7 +355,7 @@ static bool acquire_refuses_planned_pause(struct acquisition *acquisition)
     }
     int64_t instant_s = acquisition->key.is_instant ? acquisition->key.instant.seconds : 0;
     acquisition->pause = planned_pauses_find_blocking(acquisition->table, acquisition->command->schedule_id, instant_s);
-    return refuse_if(acquisition->pause != NULL, acquisition, OUTCOME_FROZEN);
+    return refuse_if(acquisition->pause != nullptr, acquisition, OUTCOME_FROZEN);
 }
 
 /* Refuses if a freeze or a planned pause covers the schedule or its job. A forced trigger is blocked only by the freeze
@@ -368,7 +368,7 @@ bool acquire_refuses_freeze(struct acquisition *acquisition)
     acquisition->freeze = acquisition->trigger.is_forced
                               ? freezes_find_of_restore(acquisition->table)
                               : freezes_find_over(acquisition->table, acquisition->command->schedule_id);
-    return refuse_if(acquisition->freeze != NULL, acquisition, OUTCOME_FROZEN) ||
+    return refuse_if(acquisition->freeze != nullptr, acquisition, OUTCOME_FROZEN) ||
            acquire_refuses_planned_pause(acquisition);
 }
 
@@ -392,7 +392,7 @@ uint64_t acquire_retry_delay_end_ms(const struct acquisition *acquisition)
         return 0;
     }
     const struct run_image *last = draft_find_runs(acquisition->draft, &acquisition->key).counted;
-    return last == NULL ? 0 : downtime_end_ms(&acquisition->table->numbers, last->ended_ms, delay_ms);
+    return last == nullptr ? 0 : downtime_end_ms(&acquisition->table->numbers, last->ended_ms, delay_ms);
 }
 
 /* Refuses "release": false if the job allows several attempts or is rolling. That field makes an expiry count as a

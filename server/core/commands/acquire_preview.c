@@ -27,7 +27,7 @@ static bool needs_entry(const struct acquisition *acquisition)
     const struct put_timetable_command put = acquire_as_put(acquisition->command);
     const struct traces traces = acquire_leave_traces(acquisition);
     return traces.is_mismatch || traces.is_refusal || traces.is_report || acquisition->restates ||
-           (acquisition->command->declaration != NULL &&
+           (acquisition->command->declaration != nullptr &&
             timetable_would_change(acquisition->table, &put, acquisition->table->numbers.wall_ms));
 }
 
@@ -38,7 +38,7 @@ void lock_table_probe(struct lock_table *table, const struct acquire_command *co
     *probe = (struct probe){
         .code = acquisition.code, .remaining_ms = acquisition.remaining_ms, .turn_pause = acquisition.turn_pause};
     probe->is_repeat = acquisition.code == OUTCOME_DONE && acquisition.repeated;
-    if (acquisition.policy != NULL) { /* NULL if the request was refused as malformed */
+    if (acquisition.policy != nullptr) { /* NULL if the request was refused as malformed */
         probe->group = acquisition.in_force.group;
         probe->free_job_slots =
             slice_is_present(acquisition.in_force.job) ? acquire_count_shared_slots(&acquisition) : UINT64_MAX;
@@ -74,10 +74,10 @@ static bool may_have_parents(const struct lock_table *table, const struct acquir
         return slice_is_present(command->constraints.after);
     }
     const struct pool_entry *entry = pools_find(table, command->schedule_id);
-    struct slice job = entry != NULL ? entry->job : command->schedule_id;
+    struct slice job = entry != nullptr ? entry->job : command->schedule_id;
     job = slice_is_present(command->constraints.job) ? command->constraints.job : job;
-    return (entry != NULL && slice_is_present(entry->rolling.constraints.after)) ||
-           pool_first(table, pool_of(POOL_DEPENDENT, job), 0) != NULL;
+    return (entry != nullptr && slice_is_present(entry->rolling.constraints.after)) ||
+           pool_first(table, pool_of(POOL_DEPENDENT, job), 0) != nullptr;
 }
 
 bool lock_table_parents(struct lock_table *table, const struct acquire_command *command, struct parent_query *query)
@@ -101,7 +101,7 @@ static bool is_likely_granted(struct lock_table *table, const struct acquire_com
         return false;
     }
     const struct table_handle *handle = table_find(table, command->schedule_id);
-    return handle == NULL || schedule_forget_ms(table_schedule(table, handle)) != 0;
+    return handle == nullptr || schedule_forget_ms(table_schedule(table, handle)) != 0;
 }
 
 /* Adds the status of the acquire's timetable declaration to the outcome. The declaration must be one that changes
@@ -122,7 +122,7 @@ static bool refuses_now(struct lock_table *table, const struct acquire_command *
     if (acquisition.code == OUTCOME_DONE || acquisition.code == OUTCOME_CAPACITY || needs_entry(&acquisition)) {
         return false;
     }
-    if (outcome == NULL) {
+    if (outcome == nullptr) {
         return true;
     }
     *outcome = (struct outcome){0};
@@ -130,7 +130,7 @@ static bool refuses_now(struct lock_table *table, const struct acquire_command *
         outcome->notes = acquire_notes_of(&acquisition);
     }
     acquire_show(&acquisition, outcome);
-    if (command->declaration != NULL) {
+    if (command->declaration != nullptr) {
         show_declaration(&acquisition, outcome);
     }
     return true;
@@ -139,7 +139,7 @@ static bool refuses_now(struct lock_table *table, const struct acquire_command *
 bool acquire_changes_nothing(struct lock_table *table, const struct apply_context *context,
                              const struct acquire_command *command, struct outcome *outcome)
 {
-    if (!acquire_is_well_formed(command) || (command->declaration != NULL && acquire_declares_as_admin(command)) ||
+    if (!acquire_is_well_formed(command) || (command->declaration != nullptr && acquire_declares_as_admin(command)) ||
         is_likely_granted(table, command)) {
         return false;
     }

@@ -36,7 +36,7 @@ void acquire_find_turn(struct acquisition *acquisition)
     }
     /* A participant with a stage joins a planned round only if it has or declares a timetable, because later stages can
      * wait for it only through its ledger. A participant without a stage needs none, since nobody waits for it. */
-    bool may_join = image->has_timetable || acquisition->command->declaration != NULL ||
+    bool may_join = image->has_timetable || acquisition->command->declaration != nullptr ||
                     acquisition->in_force.staging == STAGING_NONE;
     if (acquisition->trigger.number != 0) {
         acquisition->turn = turn_of_record(&draft->firings[ledger_find(draft, key)], own_stage(acquisition));

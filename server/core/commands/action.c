@@ -37,13 +37,13 @@ static bool action_describe(const struct command *command, struct action_image *
     };
 #undef AT
     enum command_kind kind = command->kind;
-    if ((size_t)kind >= sizeof rows / sizeof rows[0] || rows[kind].subject_at == 0) {
+    if ((size_t)kind >= _Countof(rows) || rows[kind].subject_at == 0) {
         return false;
     }
     memcpy(&action->subject, (const uint8_t *)command + rows[kind].subject_at, sizeof action->subject);
     action->subject = slice_is_present(action->subject) ? action->subject : slice_of("");
     action->kind = kind == COMMAND_REVOKE && command->revoke.is_stop ? ACTION_STOP : rows[kind].kind;
-    action->host = kind == COMMAND_RESUME ? command->resume.host : slice_of(NULL);
+    action->host = kind == COMMAND_RESUME ? command->resume.host : slice_of(nullptr);
     action->start_s = command_pause_start_s(command);
     action->ttl_ms = kind == COMMAND_PUT_FREEZE  ? command->put_freeze.ttl_ms
                      : kind == COMMAND_PUT_DRAIN ? command->put_drain.ttl_ms
@@ -78,7 +78,7 @@ void apply_put_ack(struct lock_table *table, bool no_growth, const struct comman
     CHECK(action_describe(command, &ack));
     ack.causes = command->put_ack.causes;
     const char *field = ack_bad_field(&ack);
-    if (field != NULL) {
+    if (field != nullptr) {
         outcome_refuse_field(outcome, field);
         return;
     }
@@ -100,7 +100,7 @@ void apply_put_ack(struct lock_table *table, bool no_growth, const struct comman
 void apply_delete_ack(struct lock_table *table, struct slice job, struct outcome *outcome)
 {
     struct table_action *ack = acks_find(table, job);
-    if (ack == NULL || ack_end_ms(table, &ack->image) <= table->numbers.now_ms) {
+    if (ack == nullptr || ack_end_ms(table, &ack->image) <= table->numbers.now_ms) {
         outcome->code = OUTCOME_NOT_FOUND;
         return;
     }

@@ -52,7 +52,7 @@ static bool quota_is_reached(const struct lock_table *table, const struct heartb
         return false;
     }
     struct ordered_cursor at = ordered_first(&table->fleet.lists);
-    for (const struct job_list *list; n < command->max_agents && (list = job_lists_next_of_all(&at)) != NULL;) {
+    for (const struct job_list *list; n < command->max_agents && (list = job_lists_next_of_all(&at)) != nullptr;) {
         n += quota_counts(list, command) ? list->agents.n : 0;
     }
     return n >= command->max_agents;
@@ -66,10 +66,10 @@ static const char *exceeded_quota(const struct lock_table *table, const struct h
     }
     uint64_t n = 0;
     struct ordered_cursor at = agents_seek(table, command->host);
-    for (const struct table_agent *agent; (agent = agents_next_of(&at, command->host)) != NULL;) {
+    for (const struct table_agent *agent; (agent = agents_next_of(&at, command->host)) != nullptr;) {
         n += quota_counts(agent->list, command);
     }
-    return command->max_host_agents != 0 && n >= command->max_host_agents ? "max_host_agents" : NULL;
+    return command->max_host_agents != 0 && n >= command->max_host_agents ? "max_host_agents" : nullptr;
 }
 
 /* Returns the name of the limit or quota that a new agent would exceed, or NULL. */
@@ -89,8 +89,8 @@ static const char *exceeded_limit(const struct lock_table *table, const struct h
 static struct heartbeat_command heartbeat_expand(const struct lock_table *table, const struct heartbeat_command *given)
 {
     struct heartbeat_command command = *given;
-    const struct table_agent *agent = given->keeps_report ? agents_find(table, given->host, given->agent) : NULL;
-    if (agent != NULL) {
+    const struct table_agent *agent = given->keeps_report ? agents_find(table, given->host, given->agent) : nullptr;
+    if (agent != nullptr) {
         command.report = agent_report_of(&agent->image);
         command.report.jobs = agent->list->image.jobs;
         command.report.definitions = agent->list->image.definitions;
@@ -111,32 +111,32 @@ static bool heartbeat_admit(const struct lock_table *table, struct heartbeat *he
 {
     const struct heartbeat_command *command = heartbeat->command;
     const char *field = agent_names_bad_field(command->host, command->agent);
-    field = field != NULL || command->revision != 0 ? field : agent_report_field_out_of_range(&command->report);
-    if (field != NULL) {
+    field = field != nullptr || command->revision != 0 ? field : agent_report_field_out_of_range(&command->report);
+    if (field != nullptr) {
         outcome_refuse_field(outcome, field);
         return false;
     }
     const struct table_agent *agent = heartbeat->agent = agents_find(table, command->host, command->agent);
     heartbeat->state = command->is_stopping ? AGENT_STOPPED : AGENT_UP;
-    if (agent != NULL && command->keeps_report && command->is_stopping &&
+    if (agent != nullptr && command->keeps_report && command->is_stopping &&
         table->numbers.rules_version >= RULES_VERSION_FAILED_START) {
         heartbeat->is_failed_start = true;
         heartbeat->state = agent->image.state;
     }
-    if (agent != NULL && slice_is_present(command->prefixes) && !job_list_is_covered(agent->list, command->prefixes)) {
+    if (agent != nullptr && slice_is_present(command->prefixes) && !job_list_is_covered(agent->list, command->prefixes)) {
         outcome->code = OUTCOME_FORBIDDEN;
     } else if (command->revision != 0) {
         /* A short heartbeat does not bring a stopped agent back up, since it may have been sent before the stop and
          * delayed. */
-        bool is_known = agent != NULL && agent->revision == command->revision &&
+        bool is_known = agent != nullptr && agent->revision == command->revision &&
                         (agent->image.state != AGENT_STOPPED || command->is_stopping);
         outcome->code = is_known ? OUTCOME_DONE : OUTCOME_UNKNOWN_REVISION;
     } else {
         heartbeat->jobs_hash = job_lines_hash(command->report.jobs, command->report.definitions);
         heartbeat->has_new_report =
-            agent == NULL || agent->revision != agent_revision(&command->report, heartbeat->jobs_hash);
-        outcome->field = agent == NULL ? exceeded_limit(table, command) : NULL;
-        outcome->code = outcome->field == NULL ? OUTCOME_DONE : OUTCOME_CAPACITY;
+            agent == nullptr || agent->revision != agent_revision(&command->report, heartbeat->jobs_hash);
+        outcome->field = agent == nullptr ? exceeded_limit(table, command) : nullptr;
+        outcome->code = outcome->field == nullptr ? OUTCOME_DONE : OUTCOME_CAPACITY;
     }
     return outcome->code == OUTCOME_DONE;
 }
@@ -152,7 +152,7 @@ static void show_agent(const struct lock_table *table, const struct table_agent 
     outcome->fleet = (struct fleet_notes){.revision = agent->revision,
                                           .declare_epoch = orphan_index > agent->image.up_index ? orphan_index
                                                                                                 : agent->image.up_index,
-                                          .is_drained = drains_find(table, agent->image.host) != NULL};
+                                          .is_drained = drains_find(table, agent->image.host) != nullptr};
 }
 
 bool lock_table_heartbeat_is_unchanged(const struct lock_table *table, const struct heartbeat_command *command,
@@ -181,7 +181,7 @@ static const char *exceeded_listings(const struct lock_table *table, const struc
         ids_count_under(listings, command->prefixes) + growth > command->max_listed_jobs) {
         return "max_listed_jobs";
     }
-    return listings->count + growth > LIMIT_LISTED_JOBS ? "jobs" : NULL;
+    return listings->count + growth > LIMIT_LISTED_JOBS ? "jobs" : nullptr;
 }
 
 /* True if the limits and quotas allow storing `image` as the agent. The memory that this would free is credited: the
@@ -193,28 +193,28 @@ static bool report_fits(const struct lock_table *table, bool no_growth, const st
     const struct job_list_image reported = {.jobs = jobs, .definitions = heartbeat->command->report.definitions};
     const struct job_list *list = job_lists_find(table, image->jobs_hash);
     const struct table_agent *before = heartbeat->agent;
-    bool joins_count = before != NULL && !quota_counts(before->list, heartbeat->command);
-    outcome->field = joins_count ? exceeded_quota(table, heartbeat->command) : NULL;
-    if (outcome->field != NULL) {
+    bool joins_count = before != nullptr && !quota_counts(before->list, heartbeat->command);
+    outcome->field = joins_count ? exceeded_quota(table, heartbeat->command) : nullptr;
+    if (outcome->field != nullptr) {
         return false;
     }
     size_t n_added = 0;
-    CHECK(list != NULL || job_lines_are_sound(jobs, &n_added));
-    uint64_t added = agent_count_bytes(image) + (list == NULL ? job_list_count_bytes(&reported, n_added) : 0);
-    uint64_t freed = before == NULL ? 0 : agent_count_bytes(&before->image);
+    CHECK(list != nullptr || job_lines_are_sound(jobs, &n_added));
+    uint64_t added = agent_count_bytes(image) + (list == nullptr ? job_list_count_bytes(&reported, n_added) : 0);
+    uint64_t freed = before == nullptr ? 0 : agent_count_bytes(&before->image);
     size_t n_freed = 0;
-    if (before != NULL && before->list != list && before->list->agents.n == 1) {
+    if (before != nullptr && before->list != list && before->list->agents.n == 1) {
         freed += job_list_count_bytes(&before->list->image, before->list->n_jobs);
         n_freed = before->list->n_jobs;
     }
-    bool collides = list != NULL && !(slice_equal(list->image.jobs, jobs) &&
+    bool collides = list != nullptr && !(slice_equal(list->image.jobs, jobs) &&
                                       slice_equal(list->image.definitions, reported.definitions));
     if (collides) {
         outcome->field = "jobs";
     } else if (n_added > n_freed) {
         outcome->field = exceeded_listings(table, heartbeat->command, n_added - n_freed);
     }
-    return outcome->field == NULL &&
+    return outcome->field == nullptr &&
            (added <= freed || (!no_growth && table_has_room(table, (struct table_growth){.bytes = added - freed})));
 }
 
@@ -224,7 +224,7 @@ static bool report_fits(const struct lock_table *table, bool no_growth, const st
 static bool heartbeat_reveals_clone(const struct heartbeat *heartbeat)
 {
     const struct heartbeat_command *command = heartbeat->command;
-    return command->is_displaced && !command->is_stopping && heartbeat->agent != NULL &&
+    return command->is_displaced && !command->is_stopping && heartbeat->agent != nullptr &&
            heartbeat->agent->image.state == AGENT_UP && command->report.instance != 0 &&
            command->report.instance < heartbeat->agent->image.instance;
 }
@@ -258,7 +258,7 @@ static bool adopt_report(struct lock_table *table, bool no_growth, const struct 
     if (!report_fits(table, no_growth, heartbeat, &reported, outcome)) {
         return false;
     }
-    if (job_lists_find(table, reported.jobs_hash) == NULL) {
+    if (job_lists_find(table, reported.jobs_hash) == nullptr) {
         (void)job_lists_add(table, &(struct job_list_image){.jobs = report->jobs, .definitions = report->definitions});
     }
     *image = reported;
@@ -277,15 +277,15 @@ void apply_heartbeat(struct lock_table *table, bool no_growth, const struct hear
     }
     struct table_agent *agent = heartbeat.agent;
     struct agent_image image =
-        agent != NULL ? agent->image : (struct agent_image){.host = command->host, .name = command->agent};
-    bool moves = agent == NULL || image.state != heartbeat.state;
+        agent != nullptr ? agent->image : (struct agent_image){.host = command->host, .name = command->agent};
+    bool moves = agent == nullptr || image.state != heartbeat.state;
     bool is_adopted = heartbeat.has_new_report && adopt_report(table, no_growth, &heartbeat, &image, outcome);
-    if (is_adopted || (moves && agent != NULL)) {
+    if (is_adopted || (moves && agent != nullptr)) {
         image.seen_wall_ms = heartbeat.is_failed_start ? image.seen_wall_ms : table->numbers.wall_ms;
         image.since_wall_ms = moves ? table->numbers.wall_ms : image.since_wall_ms;
-        image.up_index = agent == NULL || (moves && !expanded.is_stopping) ? table->numbers.index : image.up_index;
+        image.up_index = agent == nullptr || (moves && !expanded.is_stopping) ? table->numbers.index : image.up_index;
         image.state = heartbeat.state;
-        bool has_new_boot_id = agent == NULL || !slice_equal(agent->image.boot_id, image.boot_id);
+        bool has_new_boot_id = agent == nullptr || !slice_equal(agent->image.boot_id, image.boot_id);
         agent = agents_put(table, &image, agent);
         if (has_new_boot_id) {
             nodes_follow_boot_id(table, agent->image.boot_id);
@@ -294,7 +294,7 @@ void apply_heartbeat(struct lock_table *table, bool no_growth, const struct hear
             tell_agent(table, agent, false);
         }
     }
-    if (agent == NULL || (heartbeat.has_new_report && !is_adopted)) {
+    if (agent == nullptr || (heartbeat.has_new_report && !is_adopted)) {
         outcome->code = OUTCOME_CAPACITY;
         return;
     }
@@ -326,7 +326,7 @@ static void withdraw_job(struct lock_table *table, const struct table_agent *age
         return;
     }
     const struct declarer_image *declarer = declarers_find(timetable, agent->image.host);
-    bool withdraws = declarer != NULL && declarer->is_agent && !is_shared;
+    bool withdraws = declarer != nullptr && declarer->is_agent && !is_shared;
     bool dates = agent->list->agents.n == 1 && agent->list->image.lost_wall_ms > timetable->hostless_wall_ms;
     if (withdraws) {
         (void)declarers_withdraw(table, agent->image.host);
@@ -352,8 +352,8 @@ static void own_participants_advance(const struct lock_table *table, const struc
 {
     for (participants->n = 0; participants->next < agent->list->n_jobs; participants->next++) {
         const struct slice id = job_list_at(agent->list, participants->next);
-        const struct pool_entry *entry = sharers->states[participants->next] == 0 ? pools_find(table, id) : NULL;
-        if (entry == NULL || entry->rolling.participation != PARTICIPATION_ACTIVE ||
+        const struct pool_entry *entry = sharers->states[participants->next] == 0 ? pools_find(table, id) : nullptr;
+        if (entry == nullptr || entry->rolling.participation != PARTICIPATION_ACTIVE ||
             !slice_equal(entry->host, agent->image.host)) {
             continue;
         }
@@ -400,7 +400,7 @@ static uint32_t forget_participants(struct lock_table *table, struct slice host,
 {
     uint32_t n = 0;
     struct pool_walk walk = {.pool = pool_of(POOL_HOST, host)};
-    for (const struct pool_entry *participant; (participant = pool_walk_next(table, &walk)) != NULL;) {
+    for (const struct pool_entry *participant; (participant = pool_walk_next(table, &walk)) != nullptr;) {
         if (participant->rolling.participation != PARTICIPATION_ACTIVE) {
             continue;
         }
@@ -421,7 +421,7 @@ static uint32_t retire_vanished(struct lock_table *table, struct slice host, str
 {
     uint32_t n = 0;
     struct pool_walk walk = {.pool = pool_of(POOL_HOST_VANISHED, host)};
-    for (const struct pool_entry *participant; (participant = pool_walk_next(table, &walk)) != NULL; n++) {
+    for (const struct pool_entry *participant; (participant = pool_walk_next(table, &walk)) != nullptr; n++) {
         if (n == PORTION_PARTICIPANTS) {
             outcome->fleet.has_more = true;
             break;
@@ -441,10 +441,10 @@ void apply_agent_timeout(struct lock_table *table, const struct agent_timeout_co
 {
     struct table_agent *agent = agents_find(table, command->host, command->agent);
     int64_t wall_ms = table->numbers.wall_ms;
-    if (agent != NULL && command->forgets && agent_may_be_forgotten(&agent->image, wall_ms)) {
+    if (agent != nullptr && command->forgets && agent_may_be_forgotten(&agent->image, wall_ms)) {
         bool has_vanished = agent->image.forget_after_ms >= PERMANENT_HOST_MS;
         (void)forget_agent(table, agent, has_vanished); /* the leader's next pass forgets any remainder */
-    } else if (agent != NULL && !command->forgets && agent->image.state == AGENT_UP) {
+    } else if (agent != nullptr && !command->forgets && agent->image.state == AGENT_UP) {
         struct agent_image image = agent->image;
         image.state = AGENT_DOWN;
         image.since_wall_ms = wall_ms;
@@ -464,7 +464,7 @@ static struct table_agent *first_absent_agent(const struct lock_table *table, st
 {
     struct ordered_cursor at = agents_seek(table, host);
     struct table_agent *agent = agents_next_of(&at, host);
-    while (agent != NULL && agent->image.state == AGENT_UP) {
+    while (agent != nullptr && agent->image.state == AGENT_UP) {
         agent = agents_next_of(&at, host);
     }
     return agent;
@@ -473,7 +473,7 @@ static struct table_agent *first_absent_agent(const struct lock_table *table, st
 /* Forgets the host's agents that are not up. If none is left, its participants leave their jobs and its drain ends. */
 void apply_forget_host(struct lock_table *table, struct slice host, struct outcome *outcome)
 {
-    for (struct table_agent *agent; (agent = first_absent_agent(table, host)) != NULL;) {
+    for (struct table_agent *agent; (agent = first_absent_agent(table, host)) != nullptr;) {
         if ((forgets_in_portions(table) && outcome->fleet.n_forgotten > 0) || !forget_agent(table, agent, false)) {
             outcome->fleet.has_more = true;
             return;
@@ -484,7 +484,7 @@ void apply_forget_host(struct lock_table *table, struct slice host, struct outco
     bool is_up = agents_count_of(table, host) > 0;
     uint32_t n_participants = is_up ? 0 : forget_participants(table, host, outcome);
     n_participants += is_up ? 0 : retire_vanished(table, host, outcome);
-    if (drain != NULL && !is_up && !outcome->fleet.has_more) {
+    if (drain != nullptr && !is_up && !outcome->fleet.has_more) {
         drains_end(table, drain);
     } else if (outcome->fleet.n_forgotten == 0 && n_participants == 0) {
         outcome->code = is_up ? OUTCOME_HOST_IS_UP : OUTCOME_NOT_FOUND;

@@ -16,14 +16,14 @@ void apply_put_drain(struct lock_table *table, bool no_growth, const struct put_
                                 .deadline_ms = deadline_ms,
                                 .created_wall_ms = table->numbers.wall_ms};
     const char *field = drain_image_bad_field(&image);
-    if (field != NULL) {
+    if (field != nullptr) {
         outcome_refuse_field(outcome, field);
         return;
     }
     const struct table_drain *before = drains_find(table, command->host);
     uint64_t bytes = drain_count_bytes(&image);
-    uint64_t freed = before == NULL ? 0 : drain_count_bytes(&before->image);
-    if ((before == NULL && table->fleet.drains.count >= LIMIT_DRAINS) ||
+    uint64_t freed = before == nullptr ? 0 : drain_count_bytes(&before->image);
+    if ((before == nullptr && table->fleet.drains.count >= LIMIT_DRAINS) ||
         (bytes > freed && (no_growth || !table_has_room_for(table, bytes - freed)))) {
         outcome->code = OUTCOME_CAPACITY;
         return;
@@ -38,7 +38,7 @@ void apply_put_drain(struct lock_table *table, bool no_growth, const struct put_
 void apply_delete_drain(struct lock_table *table, struct slice host, struct outcome *outcome)
 {
     struct table_drain *drain = drains_find(table, host);
-    if (drain == NULL) {
+    if (drain == nullptr) {
         outcome->code = OUTCOME_NOT_FOUND;
         return;
     }

@@ -16,7 +16,7 @@ void apply_clear_occurrences(struct lock_table *table, struct slice schedule_id,
     struct schedule_draft *draft = &table->draft;
     struct schedule_image *image = &draft->image;
     struct table_handle *handle = table_open_draft(table, schedule_id);
-    if (handle == NULL) {
+    if (handle == nullptr) {
         outcome->code = OUTCOME_NOT_FOUND;
         return;
     }
@@ -64,13 +64,13 @@ static void purge_draft(struct lock_table *table, struct table_handle *handle)
  * lock of the job is held. */
 static bool purge_participants(struct lock_table *table, struct slice job, struct outcome *outcome)
 {
-    for (struct job_walk walk = job_walk_begin(job); job_walk_next(table, &walk) != NULL;) {
+    for (struct job_walk walk = job_walk_begin(job); job_walk_next(table, &walk) != nullptr;) {
         if (refuse_if_held(table, outcome)) {
             return false;
         }
     }
     struct job_walk walk = job_walk_begin(job);
-    for (struct table_handle *handle; (handle = job_walk_next(table, &walk)) != NULL;) {
+    for (struct table_handle *handle; (handle = job_walk_next(table, &walk)) != nullptr;) {
         if (!slice_equal(table->draft.image.id, job)) {
             purge_draft(table, handle);
             outcome->n_affected++;
@@ -86,7 +86,7 @@ void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, st
     }
     struct schedule_draft *draft = &table->draft;
     struct table_handle *handle = table_open_draft(table, schedule_id);
-    if (handle == NULL) {
+    if (handle == nullptr) {
         bool is_found = removals_drop(table, schedule_id) || outcome->n_affected > 0 ||
                         participants_drop_placeholder(table, schedule_id);
         outcome->code = is_found ? OUTCOME_DONE : OUTCOME_NOT_FOUND;

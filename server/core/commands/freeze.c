@@ -19,7 +19,7 @@ static bool put_refuses_growth(const struct lock_table *table, bool no_growth, c
 {
     uint64_t bytes = freeze_image_count_bytes(image);
     uint64_t bytes_before = 0;
-    if (before != NULL) {
+    if (before != nullptr) {
         const struct freeze_image image_before = freeze_image_of(before);
         bytes_before = freeze_image_count_bytes(&image_before);
     } else if (no_growth || !planned_pauses_admit_scope(table, image->scope)) {
@@ -59,7 +59,7 @@ static void plan_pause(struct lock_table *table, bool no_growth, const struct pu
                                         .start_s = command->start_s,
                                         .ttl_ms = command->ttl_ms};
     const struct planned_pause *before = planned_pauses_find(table, pause.scope, pause.start_s);
-    bool is_known = before != NULL && before->ttl_ms == pause.ttl_ms && slice_equal(before->reason, pause.reason);
+    bool is_known = before != nullptr && before->ttl_ms == pause.ttl_ms && slice_equal(before->reason, pause.reason);
     bool is_over = table->numbers.wall_is_agreed && planned_pause_end_ms(&pause) <= table->numbers.wall_ms;
     outcome->repeated = is_known || is_over;
     if (!outcome->repeated && (no_growth || !planned_pauses_put(table, &pause))) {
@@ -72,7 +72,7 @@ static void plan_pause(struct lock_table *table, bool no_growth, const struct pu
 static void cancel_pause(struct lock_table *table, const struct delete_freeze_command *command, struct outcome *outcome)
 {
     const struct planned_pause *pause = planned_pauses_find(table, command->scope, command->start_s);
-    if (pause == NULL || pause->has_begun) {
+    if (pause == nullptr || pause->has_begun) {
         outcome->code = OUTCOME_NOT_FOUND;
         return;
     }
@@ -90,7 +90,7 @@ void apply_put_freeze(struct lock_table *table, bool no_growth, const struct put
                                  .deadline_ms = table->numbers.now_ms + command->ttl_ms,
                                  .created_wall_ms = table->numbers.wall_ms};
     const char *field = freeze_image_bad_field(&image);
-    if (field != NULL) {
+    if (field != nullptr) {
         outcome_refuse_field(outcome, field);
         return;
     }
@@ -99,7 +99,7 @@ void apply_put_freeze(struct lock_table *table, bool no_growth, const struct put
         return;
     }
     const struct table_freeze *before = freezes_find(table, command->scope);
-    if (before != NULL && outlasts(before, &image)) {
+    if (before != nullptr && outlasts(before, &image)) {
         outcome->has_freeze = true;
         outcome->freeze = freeze_view_of(table, before);
         return;
@@ -111,7 +111,7 @@ void apply_put_freeze(struct lock_table *table, bool no_growth, const struct put
     /* After a restore, locks that the backup lacks may still be held. The restore's freeze must last until they have
      * expired, and a step of the wall clock must not cut it short. So it gets no wall-clock end, and neither does a
      * freeze that replaces it. The replacement also keeps the actor, which is what blocks forced triggers. */
-    bool replaces_restore = before != NULL && before == freezes_find_of_restore(table);
+    bool replaces_restore = before != nullptr && before == freezes_find_of_restore(table);
     if (replaces_restore && table->numbers.rules_version >= RULES_VERSION_KEPT_RESTORES) {
         image.actor = slice_of(REVIVAL_ACTOR);
     }
@@ -131,7 +131,7 @@ void apply_delete_freeze(struct lock_table *table, const struct delete_freeze_co
         return;
     }
     struct table_freeze *freeze = freezes_find(table, command->scope);
-    if (freeze == NULL) {
+    if (freeze == nullptr) {
         outcome->code = OUTCOME_NOT_FOUND;
         return;
     }

@@ -23,11 +23,11 @@ void apply_put_group(struct lock_table *table, bool no_growth, const struct put_
         return;
     }
     struct table_group *group = groups_find(table, command->name);
-    if (group == NULL && put_refuses_growth(table, no_growth, &image)) {
+    if (group == nullptr && put_refuses_growth(table, no_growth, &image)) {
         outcome->code = OUTCOME_CAPACITY;
         return;
     }
-    if (group != NULL) {
+    if (group != nullptr) {
         groups_replace(table, group, &image);
     } else {
         groups_add(table, &image);
@@ -39,7 +39,7 @@ void apply_put_group(struct lock_table *table, bool no_growth, const struct put_
 void apply_delete_group(struct lock_table *table, const struct delete_group_command *command, struct outcome *outcome)
 {
     struct table_group *group = groups_find(table, command->name);
-    if (group == NULL) {
+    if (group == nullptr) {
         outcome->code = OUTCOME_NOT_FOUND;
         return;
     }

@@ -61,7 +61,7 @@ static void tell(struct lock_table *table, enum member_step step)
  * byte, either of which would truncate it to a different text. */
 static void keep(char *to, size_t size, struct slice from)
 {
-    CHECK(from.len > 0 && from.len < size && memchr(from.base, 0, from.len) == NULL);
+    CHECK(from.len > 0 && from.len < size && memchr(from.base, 0, from.len) == nullptr);
     memcpy(to, from.base, from.len);
 }
 

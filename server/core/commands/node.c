@@ -13,7 +13,7 @@ static struct slice only_host_with(const struct lock_table *table, struct slice 
 {
     struct slice host = {0};
     struct ordered_cursor at = ordered_first(&table->fleet.agents);
-    for (const struct table_agent *agent; (agent = agents_next(&at)) != NULL;) {
+    for (const struct table_agent *agent; (agent = agents_next(&at)) != nullptr;) {
         if (&agent->image == ignored || !slice_equal(agent->image.boot_id, boot_id)) {
             continue;
         }
@@ -36,7 +36,7 @@ static void match_node(struct lock_table *table, struct node_image node, const s
 bool lock_table_node_needs_update(const struct lock_table *table, const struct put_node_command *command)
 {
     const struct node_image *node = nodes_find(table, command->name);
-    if (node == NULL) {
+    if (node == nullptr) {
         return table->fleet.nodes.n < LIMIT_MEMBERS;
     }
     return !slice_equal(node->boot_id, command->boot_id) && !lock_table_node_is_rebooting(table, command->name);
@@ -46,7 +46,7 @@ void apply_put_node(struct lock_table *table, const struct put_node_command *com
 {
     const struct node_image node = {.name = command->name, .boot_id = command->boot_id};
     if (node_image_is_sound(&node) && lock_table_node_needs_update(table, command)) {
-        match_node(table, node, NULL);
+        match_node(table, node, nullptr);
     }
 }
 
@@ -55,7 +55,7 @@ void nodes_follow_boot_id(struct lock_table *table, struct slice boot_id)
     for (size_t i = 0; i < table->fleet.nodes.n; i++) {
         const struct node_image *node = &table->fleet.nodes.list[i]->image;
         if (slice_equal(node->boot_id, boot_id)) {
-            match_node(table, *node, NULL);
+            match_node(table, *node, nullptr);
         }
     }
 }

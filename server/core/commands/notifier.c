@@ -14,14 +14,14 @@ static const char *field_out_of_bounds(const struct put_notifier_command *comman
         return "schedule_id";
     }
     bool is_paired = slice_is_present(command->state) == (command->token != 0);
-    return is_paired && command->state.len <= LIMIT_NOTIFIER_BYTES ? NULL : "state";
+    return is_paired && command->state.len <= LIMIT_NOTIFIER_BYTES ? nullptr : "state";
 }
 
 static bool name_is_in_use(struct lock_table *table)
 {
     const struct schedule_image *image = &table->draft.image;
     bool is_rolling = slice_is_present(image->rolling.constraints.job) ||
-                      pool_first(table, pool_of(POOL_NAMED, image->id), 0) != NULL;
+                      pool_first(table, pool_of(POOL_NAMED, image->id), 0) != nullptr;
     return image->has_timetable || image->n_runs > 0 || ledger_exists(&table->draft) ||
            (table->numbers.rules_version >= RULES_VERSION_NOTIFIER_WORK && (image->has_policy || is_rolling));
 }
@@ -43,7 +43,7 @@ static bool register_lock(struct lock_table *table, const struct table_handle *h
         outcome->repeated = true;
     } else if (name_is_in_use(table)) {
         outcome->code = OUTCOME_NAME_IN_USE;
-    } else if (handle == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
+    } else if (handle == nullptr && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
         outcome->code = OUTCOME_CAPACITY;
         outcome->field = "max_schedules";
     } else {
@@ -57,7 +57,7 @@ static bool register_lock(struct lock_table *table, const struct table_handle *h
 static bool store_state(struct lock_table *table, const struct put_notifier_command *command, struct outcome *outcome)
 {
     struct schedule_draft *draft = &table->draft;
-    if (!keeps_state(table) || draft_find_grant(draft, command->token) == NULL) {
+    if (!keeps_state(table) || draft_find_grant(draft, command->token) == nullptr) {
         outcome->code = OUTCOME_LOCK_LOST;
     } else if (slice_is_present(command->bound_holder) &&
                !slice_equal(command->bound_holder, draft_find_run(draft, command->token)->holder)) {
@@ -73,7 +73,7 @@ void apply_put_notifier(struct lock_table *table, bool no_growth, const struct p
                         struct outcome *outcome)
 {
     const char *field = field_out_of_bounds(command);
-    if (field != NULL) {
+    if (field != nullptr) {
         outcome_refuse_field(outcome, field);
         return;
     }

@@ -21,7 +21,7 @@ static const char *field_out_of_bounds(const struct put_schedule_command *comman
 
 static bool put_names_missing_group(const struct lock_table *table, struct slice name)
 {
-    return slice_is_present(name) && groups_find(table, name) == NULL;
+    return slice_is_present(name) && groups_find(table, name) == nullptr;
 }
 
 void apply_put_schedule(struct lock_table *table, bool no_growth, const struct put_schedule_command *command,
@@ -29,7 +29,7 @@ void apply_put_schedule(struct lock_table *table, bool no_growth, const struct p
 {
     struct schedule_draft *draft = &table->draft;
     const char *field = field_out_of_bounds(command);
-    if (field != NULL) {
+    if (field != nullptr) {
         outcome_refuse_field(outcome, field);
         return;
     }

@@ -30,7 +30,7 @@ struct reboot_obstacle reboot_find_job(struct lock_table *table, const struct gr
     struct schedule_draft *other = &table->other;
     struct table_cursor at;
     table_seek_held_by(table, host, slice_of(""), &at);
-    for (const struct table_handle *handle; (handle = table_next(&at)) != NULL;) {
+    for (const struct table_handle *handle; (handle = table_next(&at)) != nullptr;) {
         schedule_unpack(table_schedule(table, handle), other);
         for (size_t i = 0; i < other->image.n_grants && !schedule_is_notifier(table, &other->image); i++) {
             uint64_t token = other->grants[i].token;
@@ -64,7 +64,7 @@ bool reboot_lacks_slot(const struct lock_table *table, struct group_view *reboot
 static bool host_may_go_down(const struct lock_table *table, struct slice host)
 {
     struct pool_cursor at = pool_seek(table, pool_of(POOL_HOST_REBOOT, host), 0);
-    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != nullptr;) {
         if (mark->entry->phase == PHASE_REBOOTING) {
             return true;
         }
@@ -94,15 +94,15 @@ enum placement {
 /* Returns the node's boot id. The result is absent with ON_MATCHED_HOST, or if the node has reported none. */
 static struct slice counted_boot_id(const struct lock_table *table, struct slice node, enum placement placement)
 {
-    const struct node_image *image = placement == ON_SAME_KERNEL ? nodes_find(table, node) : NULL;
-    return image != NULL ? image->boot_id : slice_of(NULL);
+    const struct node_image *image = placement == ON_SAME_KERNEL ? nodes_find(table, node) : nullptr;
+    return image != nullptr ? image->boot_id : slice_of(nullptr);
 }
 
 static bool node_is_on(const struct lock_table *table, struct slice node, enum placement placement, struct slice host)
 {
     const struct slice boot_id = counted_boot_id(table, node, placement);
     struct ordered_cursor at = agents_seek(table, host);
-    for (const struct table_agent *agent; slice_is_present(boot_id) && (agent = agents_next_of(&at, host)) != NULL;) {
+    for (const struct table_agent *agent; slice_is_present(boot_id) && (agent = agents_next_of(&at, host)) != nullptr;) {
         if (slice_equal(agent->image.boot_id, boot_id)) {
             return true;
         }
@@ -117,7 +117,7 @@ static bool node_has_host(const struct lock_table *table, struct slice node, enu
 {
     const struct slice boot_id = counted_boot_id(table, node, placement);
     struct ordered_cursor at = ordered_first(&table->fleet.agents);
-    for (const struct table_agent *agent; slice_is_present(boot_id) && (agent = agents_next(&at)) != NULL;) {
+    for (const struct table_agent *agent; slice_is_present(boot_id) && (agent = agents_next(&at)) != nullptr;) {
         if (slice_equal(agent->image.boot_id, boot_id) && holds(table, agent->image.host)) {
             return true;
         }
@@ -215,12 +215,12 @@ struct reboot_obstacle reboot_find_obstacle(struct lock_table *table, const stru
     const struct run_image *run = draft_find_run(draft, grant->token);
     const struct table_freeze *pause =
         run_is_forced(draft, run) ? freezes_find_of_restore(table) : freezes_find_over(table, draft->image.id);
-    if (pause != NULL) {
+    if (pause != nullptr) {
         return (struct reboot_obstacle){REBOOT_AWAITS_PAUSE, freeze_image_of(pause).scope};
     }
     const struct planned_pause *planned =
-        run_is_forced(draft, run) ? NULL : planned_pauses_find_blocking(table, draft->image.id, 0);
-    if (planned != NULL) {
+        run_is_forced(draft, run) ? nullptr : planned_pauses_find_blocking(table, draft->image.id, 0);
+    if (planned != nullptr) {
         return (struct reboot_obstacle){REBOOT_AWAITS_PAUSE, planned->scope};
     }
     const struct reboot_obstacle node = find_needed_node(table, run->holder, request);

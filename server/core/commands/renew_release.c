@@ -22,7 +22,7 @@
  * compare, so the request is refused as lost rather than as forbidden. */
 static bool is_anothers(struct slice bound_holder, const struct run_image *run)
 {
-    return slice_is_present(bound_holder) && run != NULL && !slice_equal(run->holder, bound_holder);
+    return slice_is_present(bound_holder) && run != nullptr && !slice_equal(run->holder, bound_holder);
 }
 
 /* ---- renew ---- */
@@ -87,8 +87,8 @@ void apply_renew(struct lock_table *table, const struct renew_command *command, 
         outcome->code = OUTCOME_FORBIDDEN;
         return;
     }
-    if (grant == NULL || grant->is_revoking) {
-        if (grant != NULL && command->phase == PHASE_VERIFYING && reboot_history_note_return(table, grant)) {
+    if (grant == nullptr || grant->is_revoking) {
+        if (grant != nullptr && command->phase == PHASE_VERIFYING && reboot_history_note_return(table, grant)) {
             table_keep(table, handle, draft);
         }
         outcome_refuse_lost(outcome, table, draft, draft_find_run(draft, command->token));
@@ -153,7 +153,7 @@ static enum run_outcome reported_by(const struct release_command *command)
  * of checks. So it is refused even if the run has already ended, as long as the run is kept. */
 static const char *malformed_field(const struct release_command *command, const struct run_image *run)
 {
-    bool needs_outcome = run != NULL && slice_is_present(run->occurrence) && !run->is_named;
+    bool needs_outcome = run != nullptr && slice_is_present(run->occurrence) && !run->is_named;
     if (command->has_outcome ? !outcome_can_be_reported(command->outcome) : needs_outcome) {
         return "outcome";
     }
@@ -236,7 +236,7 @@ static bool abandon_unconfirmed(struct lock_table *table, struct slice occurrenc
     }
     const struct occurrence_key key = occurrence_key_of(occurrence, table->numbers.rules_version);
     const struct run_image *running = draft_find_runs(&table->draft, &key).running;
-    if (running == NULL || !running->is_unconfirmed) {
+    if (running == nullptr || !running->is_unconfirmed) {
         return false;
     }
     release_grant(table, draft_find_grant(&table->draft, running->token), RUN_ABANDONED);
@@ -249,7 +249,7 @@ static void follow_late_success(struct lock_table *table, struct slice occurrenc
 {
     firing_follow(table, occurrence);
     const struct occurrence_key key = occurrence_key_of(occurrence, table->numbers.rules_version);
-    for (const struct firing_image *other = NULL; (other = joined_next(&table->draft, &key, other)) != NULL;) {
+    for (const struct firing_image *other = nullptr; (other = joined_next(&table->draft, &key, other)) != nullptr;) {
         char name[FIRING_NAME_BYTES];
         if (abandon_unconfirmed(table, firing_name(other, name))) {
             draft_trim(&table->draft, token, &table->numbers);
@@ -301,7 +301,7 @@ static void record_forgotten_success(struct lock_table *table, struct table_hand
 {
     struct schedule_draft *draft = &table->draft;
     struct occurrence_image *occurrence = draft_find_occurrence(draft, command->token);
-    if (occurrence == NULL || occurrence->attempts == 0 || occurrence->succeeded) {
+    if (occurrence == nullptr || occurrence->attempts == 0 || occurrence->succeeded) {
         return;
     }
     occurrence->succeeded = true;
@@ -317,11 +317,11 @@ static void record_forgotten_success(struct lock_table *table, struct table_hand
 static void release_late(struct lock_table *table, struct table_handle *handle, struct run_image *run,
                          const struct release_command *command)
 {
-    if (run != NULL && takes_late_outcome(table, run, reported_by(command))) {
+    if (run != nullptr && takes_late_outcome(table, run, reported_by(command))) {
         record_late_outcome(table, run, command);
         table_keep(table, handle, &table->draft);
         halt_share_success(table, command->schedule_id, command->token, reported_by(command));
-    } else if (run == NULL && command->has_outcome && outcome_closes(command->outcome) &&
+    } else if (run == nullptr && command->has_outcome && outcome_closes(command->outcome) &&
                table->numbers.rules_version >= RULES_VERSION_GROUPS) {
         record_forgotten_success(table, handle, command);
     }
@@ -334,7 +334,7 @@ static void release_endless(struct lock_table *table, const struct release_comma
     struct schedule_draft *draft = &table->draft;
     struct table_handle *handle = table_open_draft(table, command->schedule_id);
     struct grant_image *grant = draft_find_endless(draft, command->bound_holder);
-    if (grant == NULL) {
+    if (grant == nullptr) {
         outcome->repeated = true;
         return;
     }
@@ -357,7 +357,7 @@ void apply_release(struct lock_table *table, const struct release_command *comma
     struct run_image *run = draft_find_run(draft, command->token);
     struct grant_image *grant = draft_find_grant(draft, command->token);
     const char *field = malformed_field(command, run);
-    if (field != NULL) {
+    if (field != nullptr) {
         outcome_refuse_field(outcome, field);
         return;
     }
@@ -366,14 +366,14 @@ void apply_release(struct lock_table *table, const struct release_command *comma
         return;
     }
     enum run_outcome reported = reported_by(command);
-    if (grant != NULL) {
+    if (grant != nullptr) {
         keep_report(table, run, &command->report);
         release_grant(table, grant, reported);
         draft_trim(draft, command->token, &table->numbers);
         table_keep(table, handle, draft);
         halt_share_success(table, command->schedule_id, command->token, reported);
         outcome_set_run(outcome, draft, draft_find_run(draft, command->token));
-    } else if (run != NULL && is_repeated_release(run, reported)) {
+    } else if (run != nullptr && is_repeated_release(run, reported)) {
         outcome->repeated = true;
         outcome_set_run(outcome, draft, run);
     } else {

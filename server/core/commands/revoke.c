@@ -36,7 +36,7 @@ const char *revoke_field_out_of_bounds(const struct revoke_command *command)
     if (command->actor.len < 1 || command->actor.len > LIMIT_NAME_BYTES) {
         return "actor";
     }
-    return command->reason.len < 1 || command->reason.len > LIMIT_REASON_BYTES ? "reason" : NULL;
+    return command->reason.len < 1 || command->reason.len > LIMIT_REASON_BYTES ? "reason" : nullptr;
 }
 
 static struct run_view view_revoked(const struct revocation *revocation, const struct run_image *run,
@@ -52,7 +52,7 @@ static void revoke_grant(struct revocation *revocation, struct revoked_grant *re
 {
     struct grant_image *grant = draft_find_grant(revocation->draft, revoked->token);
     struct run_image *run = draft_find_run(revocation->draft, revoked->token);
-    CHECK(grant != NULL && run != NULL);
+    CHECK(grant != nullptr && run != nullptr);
     if (grant->is_revoking && !revocation->command->force) {
         return; /* already revoked: the first actor and reason stay */
     }
@@ -82,7 +82,7 @@ static void answer_ended(struct revocation *revocation, struct outcome *outcome)
 {
     struct lock_table *table = revocation->table;
     const struct run_image *run = draft_find_run(revocation->draft, revocation->command->token);
-    if (run != NULL && run->outcome == RUN_REVOKED) {
+    if (run != nullptr && run->outcome == RUN_REVOKED) {
         outcome->repeated = true;
         table->outcome_runs[0] = run_view_of(revocation->draft, run);
         outcome->runs = table->outcome_runs;
@@ -148,12 +148,12 @@ void apply_revoke(struct lock_table *table, const struct revoke_command *command
 {
     struct revocation revocation = {.table = table, .draft = &table->draft, .command = command};
     const char *field = revoke_field_out_of_bounds(command);
-    if (field != NULL) {
+    if (field != nullptr) {
         outcome_refuse_field(outcome, field);
         return;
     }
     struct table_handle *handle = table_open_draft(table, command->schedule_id);
-    if (command->token != 0 && draft_find_grant(&table->draft, command->token) == NULL) {
+    if (command->token != 0 && draft_find_grant(&table->draft, command->token) == nullptr) {
         answer_ended(&revocation, outcome);
         return;
     }

@@ -21,7 +21,7 @@ static uint32_t stop_running(struct lock_table *table)
     uint32_t n = 0;
     for (size_t i = 0; i < draft->image.n_grants; i++) {
         struct occurrence_image *occurrence = draft_find_occurrence(draft, draft->grants[i].token);
-        if (occurrence != NULL && !occurrence->is_stopped) {
+        if (occurrence != nullptr && !occurrence->is_stopped) {
             occurrence->is_stopped = true;
             firing_follow(table, occurrence->name); /* revoke_all won't do this if the run is already revoked */
             n++;
@@ -36,7 +36,7 @@ static bool mark_stopped(struct lock_table *table, const struct occurrence_key *
 {
     struct schedule_draft *draft = &table->draft;
     struct occurrence_image *occurrence = draft_find_history(draft, key, table->numbers.rules_version).newest;
-    if (occurrence == NULL) {
+    if (occurrence == nullptr) {
         if (!table_has_room_for(table, COUNTED_OCCURRENCE_BYTES + key->name.len) ||
             table->numbers.next_token > LIMIT_NUMBER_MAX) {
             return false;
@@ -53,10 +53,10 @@ static bool mark_stopped(struct lock_table *table, const struct occurrence_key *
 static struct slice find_round(struct lock_table *table, struct slice job, uint8_t name[LIMIT_OCCURRENCE_BYTES])
 {
     struct schedule_draft *draft = &table->draft;
-    for (struct job_walk walk = job_walk_begin(job); job_walk_next(table, &walk) != NULL;) {
+    for (struct job_walk walk = job_walk_begin(job); job_walk_next(table, &walk) != nullptr;) {
         for (size_t i = 0; i < draft->image.n_grants; i++) {
             const struct occurrence_image *occurrence = draft_find_occurrence(draft, draft->grants[i].token);
-            if (occurrence != NULL) {
+            if (occurrence != nullptr) {
                 return text_keep(name, occurrence->name);
             }
         }
@@ -71,7 +71,7 @@ static void stop_round(struct lock_table *table, struct table_handle *handle, st
 {
     const struct occurrence_key key = occurrence_key_of(round, table->numbers.rules_version);
     const struct occurrence_history history = draft_find_history(&table->draft, &key, table->numbers.rules_version);
-    if (history.success == NULL && !history.is_running && mark_stopped(table, &key)) {
+    if (history.success == nullptr && !history.is_running && mark_stopped(table, &key)) {
         draft_trim_occurrences(&table->draft, &table->numbers);
         table_keep(table, handle, &table->draft);
         table_reopen_draft(table, handle);
@@ -126,7 +126,7 @@ static bool stop_oldest_open(struct lock_table *table, struct table_handle *hand
 void apply_stop(struct lock_table *table, const struct revoke_command *command, struct outcome *outcome)
 {
     const char *field = revoke_field_out_of_bounds(command);
-    if (field != NULL) {
+    if (field != nullptr) {
         outcome_refuse_field(outcome, field);
         return;
     }
@@ -135,7 +135,7 @@ void apply_stop(struct lock_table *table, const struct revoke_command *command, 
     const struct slice round = find_round(table, command->schedule_id, name);
     struct job_walk walk = job_walk_begin(command->schedule_id);
     outcome->code = OUTCOME_NOT_FOUND;
-    for (struct table_handle *handle; (handle = job_walk_next(table, &walk)) != NULL;) {
+    for (struct table_handle *handle; (handle = job_walk_next(table, &walk)) != nullptr;) {
         outcome->code = OUTCOME_DONE;
         if (slice_is_present(round)) {
             stop_round(table, handle, round);
@@ -178,7 +178,7 @@ void apply_resume(struct lock_table *table, const struct resume_command *command
     struct rolling_image *rolling = &table->draft.image.rolling;
     struct job_walk walk = job_walk_begin(command->schedule_id);
     outcome->code = OUTCOME_NOT_FOUND;
-    for (struct table_handle *handle; (handle = job_walk_next(table, &walk)) != NULL;) {
+    for (struct table_handle *handle; (handle = job_walk_next(table, &walk)) != nullptr;) {
         outcome->code = OUTCOME_DONE;
         uint64_t token = token_to_waive(table, command->host);
         bool ends_halt = rolling->halt.token != 0 &&

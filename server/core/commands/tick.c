@@ -32,7 +32,7 @@
 
 static int64_t local_of(const struct tick_command *command, size_t position)
 {
-    return command->locals_s != NULL ? command->locals_s[position] : 0;
+    return command->locals_s != nullptr ? command->locals_s[position] : 0;
 }
 
 static bool is_well_formed(const struct tick_command *command)
@@ -166,7 +166,7 @@ static bool may_have_run_unremembered(struct lock_table *table, int64_t planned_
 {
     const struct occurrence_key key = {.is_instant = true, .instant.seconds = planned_s};
     return schedule_is_below_floor(&table->draft.image, key.instant, &table->numbers) &&
-           draft_find_history(&table->draft, &key, RULES_VERSION_FIRINGS).newest == NULL;
+           draft_find_history(&table->draft, &key, RULES_VERSION_FIRINGS).newest == nullptr;
 }
 
 static void note_outage(const struct ticking *ticking, struct firing_image *record)
@@ -192,7 +192,7 @@ static void note_pause(struct lock_table *table, struct firing_image *record)
     }
     if (freeze_began_before(freezes_find_over(table, id), record->first_s * 1000)) {
         (void)firing_offer_reason(record, SOURCE_NO_CANDIDATE, FIRING_REASON_FROZEN);
-        record->has_host_pause = freezes_pause_host(table, id, table->draft.image.rolling.constraints.job, NULL);
+        record->has_host_pause = freezes_pause_host(table, id, table->draft.image.rolling.constraints.job, nullptr);
         return;
     }
     const struct slice parent = parents_find_paused(table, record->first_s);
@@ -207,7 +207,7 @@ static void note_pause_during_reboot(const struct lock_table *table, struct firi
 {
     const struct schedule_image *image = &table->draft.image;
     if (table->numbers.rules_version < RULES_VERSION_TICK_REASONS && !schedule_has_job(image) &&
-        firing_awaits_reboot(table, record) && freezes_find_over(table, image->id) != NULL) {
+        firing_awaits_reboot(table, record) && freezes_find_over(table, image->id) != nullptr) {
         (void)firing_offer_reason(record, SOURCE_NO_CANDIDATE, FIRING_REASON_FROZEN);
     }
 }

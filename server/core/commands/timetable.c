@@ -31,7 +31,7 @@ static const char *field_out_of_bounds(const struct put_timetable_command *comma
         return "holder";
     }
     const char *field = timetable_field_out_of_range(&command->declaration.definition);
-    return field != NULL ? field : job_info_field_out_of_range(&command->declaration.info);
+    return field != nullptr ? field : job_info_field_out_of_range(&command->declaration.info);
 }
 
 /* True if the client may not set this timetable. Also opens the schedule in the table's draft. */
@@ -107,7 +107,7 @@ void apply_put_timetable(struct lock_table *table, bool no_growth, const struct 
                          struct outcome *outcome)
 {
     const char *field = field_out_of_bounds(command);
-    if (field != NULL) {
+    if (field != nullptr) {
         outcome_refuse_field(outcome, field);
     } else if (put_is_forbidden(table, command)) {
         outcome->code = OUTCOME_FORBIDDEN;
@@ -119,7 +119,7 @@ void apply_put_timetable(struct lock_table *table, bool no_growth, const struct 
 bool lock_table_put_is_unchanged(struct lock_table *table, const struct put_timetable_command *command, int64_t wall_ms,
                                  struct outcome *outcome)
 {
-    if (field_out_of_bounds(command) != NULL || !table_wall_is_sound(wall_ms) || put_is_forbidden(table, command) ||
+    if (field_out_of_bounds(command) != nullptr || !table_wall_is_sound(wall_ms) || put_is_forbidden(table, command) ||
         timetable_would_change(table, command, wall_ms) || timetable_would_inform(table, &command->declaration) ||
         !statement_judge(table, command, STATED_BY_PUT).has_no_effect) {
         return false;
@@ -155,7 +155,7 @@ static void record_removal(struct lock_table *table, const struct delete_timetab
 {
     bool is_of_agent = slice_is_present(command->holder) && slice_is_present(command->agent);
     bool remains =
-        table_find_timetable(table, job) != NULL || pool_first(table, pool_of(POOL_PARTICIPANT, job), 0) != NULL;
+        table_find_timetable(table, job) != nullptr || pool_first(table, pool_of(POOL_PARTICIPANT, job), 0) != nullptr;
     if (table->numbers.rules_version >= RULES_VERSION_REMOVALS && is_of_agent && !remains && !id_is_generated(job)) {
         removals_put(table,
                      &(struct removal_image){.job = job, .host = command->holder, .wall_ms = table->numbers.wall_ms});
@@ -167,7 +167,7 @@ void apply_delete_timetable(struct lock_table *table, const struct delete_timeta
 {
     const struct timetable_image *timetable = &table->draft.image.timetable;
     struct table_handle *handle = table_find_timetable(table, command->schedule_id);
-    if (handle == NULL) {
+    if (handle == nullptr) {
         outcome->code = OUTCOME_NOT_FOUND;
         return;
     }

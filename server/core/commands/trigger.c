@@ -30,7 +30,7 @@ static const char *field_out_of_bounds(const struct trigger_command *command)
     if (command->actor.len > LIMIT_NAME_BYTES) {
         return "actor";
     }
-    return command->reason.len > LIMIT_REASON_BYTES ? "reason" : NULL;
+    return command->reason.len > LIMIT_REASON_BYTES ? "reason" : nullptr;
 }
 
 static const struct firing_image *find_by_key(struct schedule_draft *draft, uint64_t key)
@@ -40,7 +40,7 @@ static const struct firing_image *find_by_key(struct schedule_draft *draft, uint
             return &draft->firings[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool is_unfinished(const struct schedule_image *image, int64_t instant_s)
@@ -150,7 +150,7 @@ static enum trigger_cover cover_of(struct schedule_draft *draft, const struct fi
 /* Returns the record that best shows why the schedule in the draft doesn't need the trigger, or NULL if it needs it. */
 static const struct firing_image *find_cover(struct schedule_draft *draft, const struct trigger_command *command)
 {
-    const struct firing_image *best = NULL;
+    const struct firing_image *best = nullptr;
     enum trigger_cover best_cover = COVER_NONE;
     for (size_t i = 0; command->has_seen && ledger_reach(draft, i); i++) {
         enum trigger_cover cover = cover_of(draft, &draft->firings[i], command);
@@ -166,10 +166,10 @@ static const struct firing_image *find_cover(struct schedule_draft *draft, const
 static struct table_handle *next_target(struct lock_table *table, struct targets *targets)
 {
     struct table_handle *handle = job_walk_next(table, &targets->walk);
-    while (handle != NULL &&
+    while (handle != nullptr &&
            (!table->draft.image.has_timetable || job_runs_only_on_participants(table, table->draft.image.id) ||
             (targets->round.planned_s != 0 && !is_remaining(table, &targets->round)) ||
-            (targets->seen != NULL && find_cover(&table->draft, targets->seen) != NULL))) {
+            (targets->seen != nullptr && find_cover(&table->draft, targets->seen) != nullptr))) {
         handle = job_walk_next(table, &targets->walk);
     }
     return handle;
@@ -180,7 +180,7 @@ static struct firing_image find_newest_round(struct lock_table *table, struct ta
 {
     struct schedule_draft *draft = &table->draft;
     struct firing_image newest = {0};
-    while (next_target(table, &all) != NULL) {
+    while (next_target(table, &all) != nullptr) {
         for (size_t i = 0; ledger_reach(draft, i) && is_newer(&draft->firings[i], &newest); i++) {
             const struct firing_image *record = &draft->firings[i];
             if (!record->is_solo && record->continues_s == 0 && !record->is_ahead && !record->is_unplanned) {
@@ -213,15 +213,15 @@ static void check_targets(struct lock_table *table, bool no_growth, const struct
     bool has_timetable = false;
     bool is_rolling = false;
     bool is_selective = command->is_for_remaining || command->has_seen;
-    for (struct targets all = {.walk = targets->walk}; next_target(table, &all) != NULL;) {
-        const struct firing_image *copy = outcome->repeated && !is_selective ? NULL : find_by_key(&table->draft, key);
+    for (struct targets all = {.walk = targets->walk}; next_target(table, &all) != nullptr;) {
+        const struct firing_image *copy = outcome->repeated && !is_selective ? nullptr : find_by_key(&table->draft, key);
         bool is_target = (targets->round.planned_s == 0 || is_remaining(table, &targets->round)) &&
-                         find_cover(&table->draft, command) == NULL;
+                         find_cover(&table->draft, command) == nullptr;
         has_timetable = true;
         is_rolling = !slice_equal(table->draft.image.id, command->schedule_id);
         n += is_target;
-        n_copies += copy != NULL;
-        if (copy != NULL && !outcome->repeated) {
+        n_copies += copy != nullptr;
+        if (copy != nullptr && !outcome->repeated) {
             *outcome = (struct outcome){.repeated = true};
             show_firing(table, command, copy, outcome);
         } else if (is_target && !outcome->repeated && outcome->code == OUTCOME_DONE) {
@@ -240,10 +240,10 @@ static struct outcome find_job_cover(struct lock_table *table, const struct trig
 {
     struct outcome found = {.repeated = true};
     struct targets all = {.walk = job_walk_begin(command->schedule_id)};
-    while (command->has_seen && next_target(table, &all) != NULL) {
+    while (command->has_seen && next_target(table, &all) != nullptr) {
         const struct firing_image *record = find_cover(&table->draft, command);
-        found.n_affected += record != NULL && !slice_equal(table->draft.image.id, command->schedule_id);
-        if (record != NULL && cover_of(&table->draft, record, command) > found.cover) {
+        found.n_affected += record != nullptr && !slice_equal(table->draft.image.id, command->schedule_id);
+        if (record != nullptr && cover_of(&table->draft, record, command) > found.cover) {
             found.cover = cover_of(&table->draft, record, command);
             show_firing(table, command, record, &found);
         }
@@ -258,7 +258,7 @@ static bool name_is_used(struct lock_table *table, uint64_t number)
     char name[FIRING_NAME_BYTES];
     const struct occurrence_key key = {.name = firing_name(&(struct firing_image){.trigger = number}, name)};
     return table->numbers.rules_version >= RULES_VERSION_GUARDED_FUTURE &&
-           draft_find_history(&table->draft, &key, table->numbers.rules_version).newest != NULL;
+           draft_find_history(&table->draft, &key, table->numbers.rules_version).newest != nullptr;
 }
 
 /* Takes the next fencing token as the trigger's number, skipping numbers whose names a target has already used. It
@@ -266,7 +266,7 @@ static bool name_is_used(struct lock_table *table, uint64_t number)
  * number that is finally chosen, but then only that participant loses the trigger. */
 static uint64_t choose_number(struct lock_table *table, struct targets targets)
 {
-    while (next_target(table, &targets) != NULL) {
+    while (next_target(table, &targets) != nullptr) {
         while (table->numbers.next_token < LIMIT_NUMBER_MAX && name_is_used(table, table->numbers.next_token)) {
             table->numbers.next_token++;
         }
@@ -279,7 +279,7 @@ void apply_trigger(struct lock_table *table, bool no_growth, const struct trigge
 {
     struct schedule_draft *draft = &table->draft;
     const char *field = field_out_of_bounds(command);
-    if (field != NULL) {
+    if (field != nullptr) {
         outcome_refuse_field(outcome, field);
         return;
     }
@@ -308,7 +308,7 @@ void apply_trigger(struct lock_table *table, bool no_growth, const struct trigge
     record.trigger_key = key;
     record.rerun_of_s = command->rerun_of_s;
     record.is_forced = command->is_forced;
-    for (struct table_handle *handle; (handle = next_target(table, &targets)) != NULL;) {
+    for (struct table_handle *handle; (handle = next_target(table, &targets)) != nullptr;) {
         record.is_solo = table->numbers.rules_version >= RULES_VERSION_ROUNDS &&
                          !slice_equal(schedule_job(&draft->image), command->schedule_id);
         record.window_end_ms = firing_trigger_window_end_ms(&draft->image.timetable.definition, table->numbers.wall_ms);
@@ -320,7 +320,7 @@ void apply_trigger(struct lock_table *table, bool no_growth, const struct trigge
         const struct firing_event event = {
             .view = firing_view_of(draft, &record), .actor = command->actor, .reason = command->reason};
         event_tell_firing(table, EVENT_TRIGGERED, &event);
-        if (outcome->firing == NULL) {
+        if (outcome->firing == nullptr) {
             show_firing(table, command, &record, outcome);
         }
     }

@@ -38,7 +38,7 @@ static struct declarer_image declarer_of_command(const struct lock_table *table,
         declarer_of(table, command->holder, timetable_definition_hash(&definition), wall_ms);
     if (judged.status == DECLARATION_DIFFERS) {
         const struct declarer_image *own = declarers_find(&image->timetable, command->holder);
-        bool was_outdated = own != NULL && own->is_outdated && timetable_hashes_agree(own->hash, declarer.hash);
+        bool was_outdated = own != nullptr && own->is_outdated && timetable_hashes_agree(own->hash, declarer.hash);
         declarer.is_outdated = was_outdated || (judged.is_outdated && firing_stray_s(image, &command->facts) != 0);
         declarer.has_deferred = host_defers_change(table, command->holder, &command->declaration);
     }
@@ -72,7 +72,7 @@ bool timetable_would_inform(const struct lock_table *table, const struct declara
 {
     const struct job_info *stored = &table->draft.image.timetable.info;
     const struct job_info info = info_after(stored, declaration);
-    return table->draft.image.has_timetable && job_info_field_out_of_range(&info) == NULL &&
+    return table->draft.image.has_timetable && job_info_field_out_of_range(&info) == nullptr &&
            (info.estimate_ms != stored->estimate_ms || info.expected_every_ms != stored->expected_every_ms ||
             info.first_request_within_ms != stored->first_request_within_ms ||
             info.last_request_within_ms != stored->last_request_within_ms ||
@@ -174,7 +174,7 @@ struct declared timetable_judge(struct lock_table *table, const struct put_timet
 
 bool timetable_would_change(struct lock_table *table, const struct put_timetable_command *command, int64_t wall_ms)
 {
-    if (timetable_field_out_of_range(&command->declaration.definition) != NULL) {
+    if (timetable_field_out_of_range(&command->declaration.definition) != nullptr) {
         return false;
     }
     const struct declared judged = timetable_judge(table, command, wall_ms);
@@ -276,14 +276,14 @@ static const char *invalid_field(const struct put_timetable_command *command)
     const struct timetable_definition *definition = &command->declaration.definition;
     const struct firing_facts *facts = &command->facts;
     const char *field = timetable_field_out_of_range(definition);
-    if (field != NULL) {
+    if (field != nullptr) {
         return field;
     }
     /* The node that received the request has already parsed the cron expression. So if the leader could not compute the
      * planned instants, the leader must lack the time zone. */
     bool is_resolved = facts->declared_hash == timetable_instants_hash(definition) && facts->declared_next_s >= 0 &&
                        facts->declared_next_s <= FIRING_NEVER_S;
-    return is_resolved ? NULL : "timezone";
+    return is_resolved ? nullptr : "timezone";
 }
 
 static void tell_conflict(struct lock_table *table, struct slice holder)
@@ -311,10 +311,10 @@ struct declared timetable_judge_command(struct lock_table *table, const struct t
         return (struct declared){.status = DECLARATION_NONE, .is_rejected = true};
     }
     const char *field = invalid_field(command);
-    if (field != NULL) {
+    if (field != nullptr) {
         return (struct declared){.status = DECLARATION_INVALID, .field = field, .is_rejected = true};
     }
-    if (handle == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
+    if (handle == nullptr && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
         return (struct declared){.status = DECLARATION_CAPACITY, .field = "max_schedules", .is_rejected = true};
     }
     return timetable_judge(table, command, table->numbers.wall_ms);
@@ -340,7 +340,7 @@ struct declared timetable_declare(struct lock_table *table, bool no_growth, cons
         migration_begin(&table->draft);
     }
     const struct declarer_image *listed = declarers_find(&image->timetable, command->holder);
-    uint64_t listed_hash = listed != NULL ? listed->hash : declarer.hash;
+    uint64_t listed_hash = listed != nullptr ? listed->hash : declarer.hash;
     enum recorded recorded = declarers_record(table, handle, no_growth, &declarer, status == DECLARATION_DECLARED);
     if (recorded == RECORDED_DEFINITION && listed_hash != declarer.hash) {
         sides_note_departure(&table->draft, listed_hash, &command->declaration.definition);
@@ -381,6 +381,6 @@ void outcome_set_declaration(struct outcome *outcome, struct lock_table *table, 
     outcome->notes.declaration = status;
     if (table->draft.image.has_timetable) {
         outcome->notes.n_conflicts = timetable_conflicts(table, &table->draft.image, table->outcome_conflicts);
-        outcome->notes.conflicts = outcome->notes.n_conflicts > 0 ? table->outcome_conflicts : NULL;
+        outcome->notes.conflicts = outcome->notes.n_conflicts > 0 ? table->outcome_conflicts : nullptr;
     }
 }

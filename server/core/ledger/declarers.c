@@ -47,7 +47,7 @@ const struct declarer_image *declarers_find(const struct timetable_image *timeta
             return &timetable->declarers[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Whether a declarer that was last seen at `seen_wall_ms` is stale. Its age is measured from the newest closed firing
@@ -143,12 +143,12 @@ static void unlisted_rewrite(struct schedule_draft *draft, uint32_t hash, const 
             len += UNLISTED_BYTES;
         }
     }
-    if (added != NULL && len < sizeof draft->unlisted) {
+    if (added != nullptr && len < sizeof draft->unlisted) {
         bytes_put_u32(draft->unlisted + len, added->hash);
         bytes_put_u32(draft->unlisted + len + 4, added->day);
         len += UNLISTED_BYTES;
     }
-    timetable->unlisted = (struct slice){.base = len == 0 ? NULL : draft->unlisted, .len = len};
+    timetable->unlisted = (struct slice){.base = len == 0 ? nullptr : draft->unlisted, .len = len};
 }
 
 static bool unlisted_add(struct schedule_draft *draft, const struct declarer_image *declarer)
@@ -166,7 +166,7 @@ static bool unlisted_remove(struct schedule_draft *draft, struct slice name)
     struct unlisted entry;
     bool is_there = unlisted_find(&draft->image.timetable, unlisted_hash(name), &entry);
     if (is_there) {
-        unlisted_rewrite(draft, entry.hash, NULL);
+        unlisted_rewrite(draft, entry.hash, nullptr);
     }
     return is_there;
 }
@@ -209,7 +209,7 @@ static size_t place_of(const struct lock_table *table, const struct declarer_ima
 {
     const struct timetable_image *timetable = &table->draft.image.timetable;
     const struct declarer_image *own = declarers_find(timetable, declarer->name);
-    if (own != NULL) {
+    if (own != nullptr) {
         bool differs = own->hash != declarer->hash || own->is_agent != declarer->is_agent || own->is_superseded ||
                        own->is_former || own->has_deferred != declarer->has_deferred ||
                        own->is_outdated != declarer->is_outdated;
@@ -233,7 +233,7 @@ static bool changes_unlisted(const struct lock_table *table, const struct declar
 {
     const struct timetable_image *timetable = &table->draft.image.timetable;
     struct unlisted entry;
-    if (!follows_presence(table) || declarers_find(timetable, declarer->name) != NULL) {
+    if (!follows_presence(table) || declarers_find(timetable, declarer->name) != nullptr) {
         return false;
     }
     return declarer->is_agent ? unlisted_find(timetable, unlisted_hash(declarer->name), &entry)
@@ -271,7 +271,7 @@ static enum recorded write_declarer(struct lock_table *table, size_t place, cons
 static void supersede_others(struct schedule_draft *draft, const struct declarer_image *author)
 {
     const struct declarer_image *own = declarers_find(&draft->image.timetable, author->name);
-    for (size_t i = 0; (own == NULL || own->hash != author->hash) && i < draft->image.timetable.n_declarers; i++) {
+    for (size_t i = 0; (own == nullptr || own->hash != author->hash) && i < draft->image.timetable.n_declarers; i++) {
         if (&draft->declarers[i] != own && !draft->declarers[i].is_agent) {
             draft->declarers[i].is_superseded = true;
         }
@@ -346,7 +346,7 @@ bool declarers_withdraw(struct lock_table *table, struct slice holder)
 {
     struct schedule_draft *draft = &table->draft;
     const struct declarer_image *own = declarers_find(&draft->image.timetable, holder);
-    if (own == NULL) {
+    if (own == nullptr) {
         return unlisted_remove(draft, holder);
     }
     const struct timetable_definition *in_force = &draft->image.timetable.definition;
@@ -361,7 +361,7 @@ bool declarers_withdraw(struct lock_table *table, struct slice holder)
             }
         }
     }
-    sides_note_departure(draft, own_hash, NULL);
+    sides_note_departure(draft, own_hash, nullptr);
     return true;
 }
 
@@ -377,7 +377,7 @@ bool timetable_is_abandoned(const struct lock_table *table, struct slice holder)
     size_t n_own = agents_tally(table, holder, image->id, (struct slice){0}).n_up;
     size_t n_up = 0;
     struct listing_cursor at = job_lists_seek(table, image->id);
-    for (const struct job_list *list; n_up <= n_own && (list = job_lists_next(&at)) != NULL;) {
+    for (const struct job_list *list; n_up <= n_own && (list = job_lists_next(&at)) != nullptr;) {
         n_up += list->n_up;
     }
     /* An enforced timetable stays, unless it is only a participant's copy of its rolling job's timetable. */
@@ -400,7 +400,7 @@ void declarers_recall(struct lock_table *table)
 {
     if (timetable_is_orphaned(&table->draft.image.timetable)) {
         struct listing_cursor at = job_lists_seek(table, table->draft.image.id);
-        for (struct job_list *list; (list = job_lists_next(&at)) != NULL;) {
+        for (struct job_list *list; (list = job_lists_next(&at)) != nullptr;) {
             list->image.orphan_index = table->numbers.index;
         }
     }
@@ -506,7 +506,7 @@ bool timetable_depends_on_agents(const struct lock_table *table, const struct sc
         return true;
     }
     struct listing_cursor at = job_lists_seek(table, image->id);
-    return job_lists_next(&at) != NULL;
+    return job_lists_next(&at) != nullptr;
 }
 
 /* Returns when `host` dropped the schedule from its agents' job lists, estimated as the newest logged heartbeat of
@@ -517,7 +517,7 @@ static int64_t dropped_wall_ms(const struct lock_table *table, struct slice host
 {
     int64_t wall_ms = 1;
     struct ordered_cursor at = agents_seek(table, host);
-    for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != NULL;) {
+    for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != nullptr;) {
         if (job_list_has(agent->list, schedule_id)) {
             return 1;
         }
@@ -530,7 +530,7 @@ int64_t timetable_hostless_wall_ms(const struct lock_table *table, const struct 
 {
     int64_t lost_ms = image->timetable.hostless_wall_ms;
     struct listing_cursor at = job_lists_seek(table, image->id);
-    for (const struct job_list *list; (list = job_lists_next(&at)) != NULL;) {
+    for (const struct job_list *list; (list = job_lists_next(&at)) != nullptr;) {
         if (list->n_available > 0) {
             return 0;
         }

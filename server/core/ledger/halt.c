@@ -37,7 +37,7 @@ static void halt_begin(struct lock_table *table, const struct run_image *run, st
         return;
     }
     const struct occurrence_image *occurrence = draft_find_occurrence(&table->draft, run->token);
-    bool is_stopped = occurrence != NULL && occurrence->is_stopped;
+    bool is_stopped = occurrence != nullptr && occurrence->is_stopped;
     *halt = (struct halt_image){.holder = run->holder,
                                 .group = group,
                                 .token = run->token,
@@ -85,24 +85,24 @@ void halt_free_slot(struct lock_table *table, struct grant_image *grant)
 void halt_share_success(struct lock_table *table, struct slice schedule_id, uint64_t token, enum run_outcome reported)
 {
     struct schedule_draft *draft = &table->draft;
-    if (pools_are_empty(table) || pool_first(table, pool_of(POOL_NAMED, schedule_job(&draft->image)), 0) == NULL) {
+    if (pools_are_empty(table) || pool_first(table, pool_of(POOL_NAMED, schedule_job(&draft->image)), 0) == nullptr) {
         return;
     }
     /* Unpack the stored schedule again, so that the slices below stay valid when the other schedule is stored. */
     (void)table_open_draft(table, schedule_id);
     const struct run_image *retained = draft_find_run(draft, token);
-    const struct run_image run = retained != NULL ? *retained : (struct run_image){.holder = slice_of("")};
+    const struct run_image run = retained != nullptr ? *retained : (struct run_image){.holder = slice_of("")};
     const struct slice job = schedule_job(&draft->image);
     bool is_plain = slice_equal(job, schedule_id);
     char participant[2 * LIMIT_NAME_BYTES + 2];
     (void)snprintf(participant, sizeof participant, "%.*s@%.*s", SLICE_PRINT(job), SLICE_PRINT(run.holder));
     struct table_handle *handle = table_open_draft(table, is_plain ? slice_of(participant) : job);
-    if (handle != NULL && slice_equal(schedule_job(&draft->image), job)) {
+    if (handle != nullptr && slice_equal(schedule_job(&draft->image), job)) {
         bool dates = !is_plain && draft->image.has_policy && reported == RUN_SUCCEEDED;
         if (dates) {
             table_date_success(table, draft);
         }
-        if ((retained != NULL && halt_end_by_run(table, &run)) || dates) {
+        if ((retained != nullptr && halt_end_by_run(table, &run)) || dates) {
             table_keep(table, handle, draft);
         }
     }

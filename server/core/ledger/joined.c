@@ -33,12 +33,12 @@ static uint64_t find_round(struct schedule_draft *draft, const struct occurrence
 struct firing_image *joined_next(struct schedule_draft *draft, const struct occurrence_key *key,
                                  const struct firing_image *previous)
 {
-    uint64_t round = previous != NULL ? joined_round_of(previous) : find_round(draft, key);
-    for (size_t i = previous != NULL ? (size_t)(previous - draft->firings) + 1 : 0;
+    uint64_t round = previous != nullptr ? joined_round_of(previous) : find_round(draft, key);
+    for (size_t i = previous != nullptr ? (size_t)(previous - draft->firings) + 1 : 0;
          round != 0 && ledger_reach(draft, i); i++) {
         if (joined_round_of(&draft->firings[i]) == round && !firing_is_range(&draft->firings[i])) {
             return &draft->firings[i];
         }
     }
-    return NULL;
+    return nullptr;
 }

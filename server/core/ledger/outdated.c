@@ -35,7 +35,7 @@ static const struct firing_image *find_deciding_firing(struct schedule_draft *dr
             return record;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* A timetable is served if its deciding firing was granted. Before it has such a firing, it is served if an agent that
@@ -47,12 +47,12 @@ static bool timetable_is_served(struct lock_table *table, int64_t wall_ms)
         return false;
     }
     const struct firing_image *deciding = find_deciding_firing(&table->draft, wall_ms);
-    if (deciding != NULL ? firing_is_granted(deciding) : declarers_have_agreeing_agent(table)) {
+    if (deciding != nullptr ? firing_is_granted(deciding) : declarers_have_agreeing_agent(table)) {
         return true;
     }
     const struct declarer_image *anonymous = declarers_find(timetable, slice_of(""));
-    int64_t since_wall_ms = deciding != NULL ? deciding->planned_s * 1000 : timetable->changed_wall_ms;
-    return anonymous != NULL && anonymous->seen_wall_ms >= since_wall_ms &&
+    int64_t since_wall_ms = deciding != nullptr ? deciding->planned_s * 1000 : timetable->changed_wall_ms;
+    return anonymous != nullptr && anonymous->seen_wall_ms >= since_wall_ms &&
            timetable_hashes_agree(anonymous->hash, timetable_definition_hash(&timetable->definition));
 }
 
@@ -87,7 +87,7 @@ static enum novelty novelty_of(const struct lock_table *table, struct slice hold
     enum novelty novelty = NOVELTY_CHANGE;
     for (size_t i = 0; i < timetable->n_declarers && novelty != NOVELTY_REPEAT; i++) {
         const struct declarer_image *declarer = &timetable->declarers[i];
-        if ((own == NULL || declarer == own) && timetable_hashes_agree(declarer->hash, hash)) {
+        if ((own == nullptr || declarer == own) && timetable_hashes_agree(declarer->hash, hash)) {
             novelty = declarer->has_deferred ? NOVELTY_DEFERRED : NOVELTY_REPEAT;
         }
     }

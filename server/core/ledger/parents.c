@@ -16,7 +16,7 @@
 static struct slice parent_planning_schedule(const struct lock_table *table, struct slice parent)
 {
     const struct pool_mark *participant = pool_first(table, pool_of(POOL_TIMED, parent), 0);
-    return participant != NULL ? participant->entry->id : parent;
+    return participant != nullptr ? participant->entry->id : parent;
 }
 
 void parents_find_plans(const struct lock_table *table, struct slice after, struct parent_query *query)
@@ -53,8 +53,8 @@ static enum parent_verdict verdict_of_slot(struct lock_table *table, uint32_t sl
 static enum parent_verdict verdict_of_participant(struct lock_table *table, const struct pool_entry *entry,
                                                   struct verdict_query query)
 {
-    query.is_excused = entry->rolling.participation == PARTICIPATION_NONE || drains_find(table, entry->host) != NULL;
-    query.has_host_pause = freezes_pause_host(table, entry->id, entry->job, NULL);
+    query.is_excused = entry->rolling.participation == PARTICIPATION_NONE || drains_find(table, entry->host) != nullptr;
+    query.has_host_pause = freezes_pause_host(table, entry->id, entry->job, nullptr);
     return verdict_of_slot(table, entry->slot, &query);
 }
 
@@ -64,7 +64,7 @@ static enum parent_verdict verdict_of_participant(struct lock_table *table, cons
 static bool index_applies(const struct lock_table *table, struct slice job, const struct verdict_query *query)
 {
     const struct pool_mark *newest = pool_first(table, pool_of(POOL_TRIGGERED, job), 0);
-    bool follows_all = !query->is_rerun && (newest == NULL || LIMIT_NUMBER_MAX - newest->value < query->trigger);
+    bool follows_all = !query->is_rerun && (newest == nullptr || LIMIT_NUMBER_MAX - newest->value < query->trigger);
     return has_corrections(table) && (query->trigger == 0 || follows_all);
 }
 
@@ -78,7 +78,7 @@ static struct judgement judge_participants(struct lock_table *table, struct slic
     bool uses_index = index_applies(table, job, &query);
     struct pool_cursor at = pool_seek(table, progress, 0);
     struct judgement first = {.verdict = PARENT_DRAINED};
-    for (const struct pool_mark *mark; first.verdict != PARENT_PENDING && (mark = pool_next(&at)) != NULL;) {
+    for (const struct pool_mark *mark; first.verdict != PARENT_PENDING && (mark = pool_next(&at)) != nullptr;) {
         enum parent_verdict verdict = (enum parent_verdict)(mark->value % PARENT_VERDICTS);
         bool is_former = mark->entry->rolling.participation == PARTICIPATION_NONE;
         if (is_former && !has_corrections(table)) {
@@ -104,7 +104,7 @@ static struct judgement judge_participants(struct lock_table *table, struct slic
 static bool has_pending_paused_host(struct lock_table *table, struct slice job, struct verdict_query query)
 {
     struct pool_cursor at = pool_seek(table, (struct pool){POOL_MAYBE_PENDING, job, query.trigger != 0}, 0);
-    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != nullptr;) {
         if (verdict_of_participant(table, mark->entry, query) == PARENT_PENDING) {
             return true;
         }
@@ -116,7 +116,7 @@ static bool has_pending_paused_host(struct lock_table *table, struct slice job, 
 static struct judgement judge_round(struct lock_table *table, struct slice job, struct verdict_query query)
 {
     query.omits_paused_host =
-        table->numbers.rules_version >= RULES_VERSION_PAUSED_HOSTS && freezes_find_over(table, job) == NULL;
+        table->numbers.rules_version >= RULES_VERSION_PAUSED_HOSTS && freezes_find_over(table, job) == nullptr;
     const struct judgement found = judge_participants(table, job, query);
     if (query.omits_paused_host && found.verdict == PARENT_FROZEN && has_pending_paused_host(table, job, query)) {
         return (struct judgement){.verdict = PARENT_PENDING};
@@ -136,12 +136,12 @@ static struct judgement judge_parent(struct lock_table *table, const struct time
         return pending;
     }
     const struct table_handle *plain = table_find(table, plan->schedule_id);
-    if (pool_first(table, pool_of(POOL_PARTICIPANT, plan->schedule_id), 0) == NULL) {
+    if (pool_first(table, pool_of(POOL_PARTICIPANT, plan->schedule_id), 0) == nullptr) {
         return (struct judgement){verdict_of_slot(table, plain->slot, &query), plan->schedule_id};
     }
     query.is_excused = true; /* with participants, plain JOB counts only while it holds a lock */
     bool plain_runs =
-        has_corrections(table) && plain != NULL && verdict_of_slot(table, plain->slot, &query) == PARENT_PENDING;
+        has_corrections(table) && plain != nullptr && verdict_of_slot(table, plain->slot, &query) == PARENT_PENDING;
     return plain_runs ? pending : judge_round(table, plan->schedule_id, query);
 }
 
@@ -154,7 +154,7 @@ static bool pause_excuses(const struct lock_table *table, const struct child_fir
 {
     const struct table_freeze *freeze = freezes_find_over(table, paused_id);
     return !has_corrections(table) || child->is_paused || child->facts->at_s == instant_s ||
-           (freeze != NULL && freeze->created_wall_ms / 1000 <= child->facts->at_s);
+           (freeze != nullptr && freeze->created_wall_ms / 1000 <= child->facts->at_s);
 }
 
 static enum outcome_code judgement_outcome(const struct lock_table *table, struct judgement found,
@@ -209,10 +209,10 @@ static const struct firing_image *ledger_find_last(struct schedule_draft *draft,
         const struct firing_image *record = &draft->firings[i];
         if (record->trigger == 0 && !record->is_unplanned && record->first_s <= at_s) {
             const struct verdict_query query = {.instant_s = record->planned_s < at_s ? record->planned_s : at_s};
-            return verdict_on_firing(draft, &query) == verdict ? record : NULL;
+            return verdict_on_firing(draft, &query) == verdict ? record : nullptr;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Unpacks the schedule whose timetable counts for `job` into `table->other`. Returns false if that schedule has no
@@ -231,8 +231,8 @@ bool parent_has_missed(struct lock_table *table, struct slice job, int64_t at_s)
 {
     struct timetable_plan plan;
     const struct firing_image *record =
-        planner_unpack(table, job, &plan) ? ledger_find_last(&table->other, at_s, PARENT_PENDING) : NULL;
-    return record != NULL && record->state == FIRING_MISSED && !record->is_excused;
+        planner_unpack(table, job, &plan) ? ledger_find_last(&table->other, at_s, PARENT_PENDING) : nullptr;
+    return record != nullptr && record->state == FIRING_MISSED && !record->is_excused;
 }
 
 /* Whether a pause keeps `job` from running for a child's firing at `at_s`. The pause must cover the whole job or one of
@@ -246,7 +246,7 @@ static bool is_held_by_pause(struct lock_table *table, struct slice job, int64_t
         return false;
     }
     --*budget;
-    if (plan.next_s > at_s && ledger_find_last(&table->other, at_s, PARENT_FROZEN) == NULL) {
+    if (plan.next_s > at_s && ledger_find_last(&table->other, at_s, PARENT_FROZEN) == nullptr) {
         return false;
     }
     bool is_held = freeze_began_before(freezes_find_over(table, job), at_s * 1000);
@@ -268,5 +268,5 @@ struct slice parents_find_paused(struct lock_table *table, int64_t at_s)
             return parent;
         }
     }
-    return slice_of(NULL);
+    return slice_of(nullptr);
 }

@@ -44,7 +44,7 @@ void participants_follow_timetable(struct lock_table *table, bool no_growth, str
     struct timetable_plan plan;
     bool is_enforced = find_enforced(table, job, &plan);
     struct pool_walk walk = {.pool = pool_of(POOL_PARTICIPANT, job)};
-    for (const struct pool_entry *participant; (participant = pool_walk_next(table, &walk)) != NULL;) {
+    for (const struct pool_entry *participant; (participant = pool_walk_next(table, &walk)) != nullptr;) {
         struct table_handle *handle = table_open_draft(table, participant->id);
         struct timetable_definition *own = &table->draft.image.timetable.definition;
         struct put_timetable_command copy;
@@ -92,7 +92,7 @@ static const struct pool_mark *find_placeholder(const struct lock_table *table, 
 bool participants_drop_placeholder(struct lock_table *table, struct slice job)
 {
     const struct pool_mark *placeholder = find_placeholder(table, job);
-    if (placeholder == NULL) {
+    if (placeholder == nullptr) {
         return false;
     }
     leave(table, table_open_draft(table, placeholder->entry->id));
@@ -107,7 +107,7 @@ static const struct declarer_image *outdated_declarer(const struct lock_table *t
                                                       const struct put_timetable_command *command)
 {
     const struct declarer_image *own = declarers_find(&table->draft.image.timetable, command->holder);
-    return own != NULL && own->constraints_hash != constraints_hash(&command->constraints) ? own : NULL;
+    return own != nullptr && own->constraints_hash != constraints_hash(&command->constraints) ? own : nullptr;
 }
 
 bool statement_is_private(const struct lock_table *table, const struct put_timetable_command *command,
@@ -119,7 +119,7 @@ bool statement_is_private(const struct lock_table *table, const struct put_timet
         !job_has_agent_up(table, image->id)) {
         return false;
     }
-    return source == STATED_BY_ACQUIRE || agents_tally(table, command->holder, image->id, slice_of(NULL)).n_up == 0;
+    return source == STATED_BY_ACQUIRE || agents_tally(table, command->holder, image->id, slice_of(nullptr)).n_up == 0;
 }
 
 struct statement statement_judge(const struct lock_table *table, const struct put_timetable_command *command,
@@ -135,8 +135,8 @@ struct statement statement_judge(const struct lock_table *table, const struct pu
     /* A schedule that has named a rolling job stays with that job. Empty constraints are then ignored, and other
      * constraints that don't name the job are refused. */
     bool leaves_job = slice_is_present(stored->job) && !slice_equal(stored->job, stated.job);
-    if (field != NULL || (leaves_job && !constraints_are_empty(&stated))) {
-        return (struct statement){.constraints = *stored, .bad_field = field != NULL ? field : "job"};
+    if (field != nullptr || (leaves_job && !constraints_are_empty(&stated))) {
+        return (struct statement){.constraints = *stored, .bad_field = field != nullptr ? field : "job"};
     }
     if (statement_is_private(table, command, source)) {
         return (struct statement){.constraints = *stored, .has_no_effect = true};
@@ -153,8 +153,8 @@ struct statement statement_judge(const struct lock_table *table, const struct pu
     statement.is_change = !constraints_equal(stored, &statement.constraints) ||
                           (slice_is_present(stated.job) &&
                            (rolling->participation != PARTICIPATION_ACTIVE || needs_copy(table, stated.job, &copy)));
-    statement.has_no_effect = !statement.is_change && outdated_declarer(table, command) == NULL &&
-                              find_placeholder(table, command->schedule_id) == NULL;
+    statement.has_no_effect = !statement.is_change && outdated_declarer(table, command) == nullptr &&
+                              find_placeholder(table, command->schedule_id) == nullptr;
     return statement;
 }
 
@@ -165,15 +165,15 @@ static const char *exceeded_limit(const struct lock_table *table, const struct t
 {
     const struct rolling_image *rolling = &table->draft.image.rolling;
     const struct slice group = rolling->constraints.group;
-    if (handle == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
+    if (handle == nullptr && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
         return "max_schedules";
     }
     if (rolling->participation == PARTICIPATION_NONE &&
         pool_count(table, pool_of(POOL_PARTICIPANT, rolling->constraints.job), 0) >= LIMIT_JOB_HOSTS) {
         return "hosts";
     }
-    bool needs_group = slice_is_present(group) && groups_find(table, group) == NULL;
-    return needs_group && table->groups.by_name.count >= LIMIT_GROUPS ? "groups" : NULL;
+    bool needs_group = slice_is_present(group) && groups_find(table, group) == nullptr;
+    return needs_group && table->groups.by_name.count >= LIMIT_GROUPS ? "groups" : nullptr;
 }
 
 /* Creates the group that the draft's constraints name, if it does not exist, and copies the job's enforced timetable
@@ -183,7 +183,7 @@ static bool provide(struct lock_table *table, const struct table_handle *handle,
 {
     const struct constraints *constraints = &table->draft.image.rolling.constraints;
     const struct group_image group = {.name = constraints->group, .slots = 1, .is_implicit = true};
-    bool needs_group = slice_is_present(group.name) && groups_find(table, group.name) == NULL;
+    bool needs_group = slice_is_present(group.name) && groups_find(table, group.name) == nullptr;
     if (needs_group) {
         if (no_growth || !table_has_room(table, (struct table_growth){.bytes = group_image_count_bytes(&group)})) {
             return false;
@@ -208,7 +208,7 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
     struct table_handle *handle = table_open_draft(table, command->schedule_id);
     struct rolling_image *rolling = &table->draft.image.rolling;
     const struct statement statement = statement_judge(table, command, source);
-    if (statement.bad_field != NULL) {
+    if (statement.bad_field != nullptr) {
         *outcome = (struct outcome){.code = OUTCOME_INVALID_FIELD, .field = statement.bad_field};
         return false;
     }
@@ -221,7 +221,7 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
     }
     rolling->constraints = statement.constraints;
     const char *limit = exceeded_limit(table, handle, command);
-    if (limit != NULL || !provide(table, handle, no_growth)) {
+    if (limit != nullptr || !provide(table, handle, no_growth)) {
         *outcome = (struct outcome){.code = OUTCOME_CAPACITY, .field = limit};
         return false;
     }
@@ -242,10 +242,10 @@ bool statement_record_declarer(struct lock_table *table, const struct put_timeta
 {
     struct table_handle *handle = table_open_draft(table, command->schedule_id);
     const struct declarer_image *own =
-        statement_is_private(table, command, source) ? NULL : outdated_declarer(table, command);
-    if (own != NULL) {
+        statement_is_private(table, command, source) ? nullptr : outdated_declarer(table, command);
+    if (own != nullptr) {
         table->draft.declarers[own - table->draft.declarers].constraints_hash = constraints_hash(&command->constraints);
         table_keep(table, handle, &table->draft);
     }
-    return own != NULL;
+    return own != nullptr;
 }

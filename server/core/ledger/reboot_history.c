@@ -42,7 +42,7 @@ static bool was_ordered(const struct lock_table *table, const struct grant_image
     }
     bool has_agent = false;
     struct ordered_cursor at = agents_seek(table, host);
-    for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != NULL;) {
+    for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != nullptr;) {
         if (!job_list_has(agent->list, table->draft.image.id)) {
             continue;
         }

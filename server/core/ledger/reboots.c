@@ -25,18 +25,18 @@ enum scope { SCOPE_NONE, SCOPE_OWN_HOSTS, SCOPE_AWAITED_HOSTS };
 static bool host_has_schedule(const struct lock_table *table, struct slice host, struct slice id)
 {
     const struct pool_entry *participant = pools_find(table, id);
-    if (participant != NULL && slice_is_present(participant->host)) {
+    if (participant != nullptr && slice_is_present(participant->host)) {
         return slice_equal(participant->host, host);
     }
-    const struct agent_tally agents = agents_tally(table, host, id, slice_of(NULL));
-    return agents.n_up + agents.n_down + agents.n_stopped > 0 && drains_find(table, host) == NULL;
+    const struct agent_tally agents = agents_tally(table, host, id, slice_of(nullptr));
+    return agents.n_up + agents.n_down + agents.n_stopped > 0 && drains_find(table, host) == nullptr;
 }
 
 static struct constraints constraints_in_force(const struct lock_table *table, struct slice id)
 {
     static const struct constraints none = {0};
     const struct pool_entry *entry = pools_find(table, id);
-    return entry != NULL ? job_constraints(table, entry->job, &entry->rolling.constraints)
+    return entry != nullptr ? job_constraints(table, entry->job, &entry->rolling.constraints)
                          : job_constraints(table, id, &none);
 }
 
@@ -46,9 +46,9 @@ static bool schedule_awaits_host(const struct lock_table *table, struct slice id
                                  unsigned generations)
 {
     const struct pool_entry *entry = pools_find(table, id);
-    const struct pool_entry *participant = pools_find_participant(table, entry != NULL ? entry->job : id, turn->host);
+    const struct pool_entry *participant = pools_find_participant(table, entry != nullptr ? entry->job : id, turn->host);
     struct constraints in_force = constraints_in_force(table, id);
-    bool is_participant = participant != NULL && participant->rolling.participation != PARTICIPATION_NONE;
+    bool is_participant = participant != nullptr && participant->rolling.participation != PARTICIPATION_NONE;
     bool shares_group =
         slice_is_present(in_force.group) && slice_equal(in_force.group, turn->rolling.constraints.group);
     if (is_participant || shares_group || host_has_schedule(table, turn->host, id)) {
@@ -108,7 +108,7 @@ static struct pool_cursor seek_ended_since(const struct lock_table *table, int64
 static bool overlaps_reboot(const struct lock_table *table, struct wall_span span)
 {
     struct pool_cursor at = seek_ended_since(table, span.from_ms);
-    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != nullptr;) {
         if (mark->entry->rolling.last_reboot.from_ms <= span.to_ms) {
             return true;
         }
@@ -142,7 +142,7 @@ static int64_t reboot_end_ms(const struct lock_table *table, enum scope scope, s
 {
     int64_t end_ms = 0;
     struct pool_cursor at = seek_ended_since(table, span.from_ms);
-    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != nullptr;) {
         if (mark->entry->rolling.last_reboot.from_ms <= span.to_ms && is_in_scope(table, scope, mark->entry)) {
             end_ms = MAX(end_ms, (int64_t)mark->value);
         }
@@ -174,7 +174,7 @@ static int64_t postpone(const struct lock_table *table, enum scope scope, int64_
     int64_t outage_ms = outage_end_ms(table, before);
     wall_ms = outage_ms != 0 ? outage_ms + (int64_t)free_ms : wall_ms;
     struct pool_cursor at = seek_ended_since(table, before.from_ms);
-    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != nullptr;) {
         if (mark->entry->rolling.last_reboot.from_ms <= MIN(wall_ms, before.to_ms + DELAY_MOST_MS) &&
             is_in_scope(table, scope, mark->entry)) {
             wall_ms = MAX(wall_ms, (int64_t)(mark->value + free_ms));
@@ -190,11 +190,11 @@ static int64_t postpone(const struct lock_table *table, enum scope scope, int64_
 static bool schedule_is_absent(const struct lock_table *table, struct slice id, int64_t since_ms)
 {
     struct listing_cursor lists = job_lists_seek(table, id);
-    if (job_lists_next(&lists) == NULL || job_has_agent_up(table, id)) {
+    if (job_lists_next(&lists) == nullptr || job_has_agent_up(table, id)) {
         return false;
     }
     struct pool_cursor at = seek_ended_since(table, since_ms);
-    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != nullptr;) {
         if (host_has_schedule(table, mark->entry->host, id)) {
             return false;
         }
@@ -205,12 +205,12 @@ static bool schedule_is_absent(const struct lock_table *table, struct slice id, 
 /* Whether the job, or one of its participants, is absent or has failed in its last attempt. */
 static bool job_has_fault(struct lock_table *table, struct slice job, int64_t since_ms)
 {
-    if (pool_first(table, pool_of(POOL_PARTICIPANT, job), 0) != NULL) {
-        return pool_first(table, pool_of(POOL_ABSENT, job), 0) != NULL ||
-               pool_first(table, pool_of(POOL_FAILED, job), 0) != NULL;
+    if (pool_first(table, pool_of(POOL_PARTICIPANT, job), 0) != nullptr) {
+        return pool_first(table, pool_of(POOL_ABSENT, job), 0) != nullptr ||
+               pool_first(table, pool_of(POOL_FAILED, job), 0) != nullptr;
     }
     const struct table_handle *handle = table_find(table, job);
-    if (handle == NULL) {
+    if (handle == nullptr) {
         return false;
     }
     schedule_unpack(table_schedule(table, handle), &table->other);
@@ -301,14 +301,14 @@ static const struct run_image *blocking_run(const struct lock_table *table, cons
     const struct schedule_image *image = &table->draft.image;
     if (table->numbers.rules_version < RULES_VERSION_BLOCKING_RUNS ||
         record->reason != FIRING_REASON_PREVIOUS_RUNNING || image->rolling.constraints.reboots) {
-        return NULL;
+        return nullptr;
     }
     for (size_t i = 0; i < image->n_runs; i++) {
         if (image->runs[i].outcome == RUN_RUNNING || image->runs[i].ended_wall_ms >= record->planned_s * 1000) {
             return &image->runs[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Returns the period since `from_ms` in which the run may have waited to start. A triggered run cannot have waited
@@ -327,7 +327,7 @@ static struct wall_span wait_span(struct schedule_draft *draft, const struct run
 static bool reboot_has_delayed_run(const struct lock_table *table, struct wall_span wait)
 {
     struct pool_cursor at = seek_ended_since(table, wait.from_ms);
-    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != nullptr;) {
         int64_t delay_ms = wait.to_ms - mark->entry->rolling.last_reboot.from_ms;
         if (delay_ms >= 0 && delay_ms <= DELAY_MOST_MS && is_in_scope(table, SCOPE_AWAITED_HOSTS, mark->entry)) {
             return true;
@@ -362,7 +362,7 @@ static bool is_excusable(struct lock_table *table, const struct firing_image *re
         return false;
     }
     const struct run_image *run = blocking_run(table, record);
-    return run == NULL || reboot_has_delayed_run(table, wait_span(&table->draft, run, early.from_ms)) ||
+    return run == nullptr || reboot_has_delayed_run(table, wait_span(&table->draft, run, early.from_ms)) ||
            reboot_has_filled_window(table, record);
 }
 

@@ -17,13 +17,13 @@
 static const struct pool_entry *find_first_participant(const struct lock_table *table)
 {
     const struct slice job = table->draft.image.rolling.constraints.job;
-    const struct pool_mark *first = slice_is_present(job) ? pool_first(table, pool_of(POOL_JOINED, job), 0) : NULL;
-    int64_t age_ms = first != NULL && first->value != 0 ? table->numbers.wall_ms - (int64_t)first->value : -1;
+    const struct pool_mark *first = slice_is_present(job) ? pool_first(table, pool_of(POOL_JOINED, job), 0) : nullptr;
+    int64_t age_ms = first != nullptr && first->value != 0 ? table->numbers.wall_ms - (int64_t)first->value : -1;
     bool is_new = age_ms >= 0 && age_ms < ROLLOUT_MS;
-    return is_new && pool_first(table, pool_of(POOL_STAGED, job), 0) != NULL &&
+    return is_new && pool_first(table, pool_of(POOL_STAGED, job), 0) != nullptr &&
                    job_has_agent_up(table, table->draft.image.id)
                ? first->entry
-               : NULL;
+               : nullptr;
 }
 
 /* ---- the wait for other hosts ---- */
@@ -31,10 +31,10 @@ static const struct pool_entry *find_first_participant(const struct lock_table *
 static bool has_host_without_job(const struct lock_table *table, struct slice job)
 {
     struct ordered_cursor at = ordered_first(&table->fleet.agents);
-    for (const struct table_agent *agent; (agent = agents_next(&at)) != NULL;) {
+    for (const struct table_agent *agent; (agent = agents_next(&at)) != nullptr;) {
         const struct pool_entry *participant = pools_find_participant(table, job, agent->image.host);
         if (agent->image.state == AGENT_UP &&
-            (participant == NULL || participant->rolling.participation != PARTICIPATION_ACTIVE)) {
+            (participant == nullptr || participant->rolling.participation != PARTICIPATION_ACTIVE)) {
             return true;
         }
     }
@@ -48,7 +48,7 @@ static bool has_participant_without_record(const struct lock_table *table, struc
 {
     struct pool_cursor at = pool_seek(table, pool_of(POOL_PROGRESS, job), 0);
     for (const struct pool_mark *mark;
-         (mark = pool_next(&at)) != NULL && mark->value < pool_progress(turn->planned_s, 0);) {
+         (mark = pool_next(&at)) != nullptr && mark->value < pool_progress(turn->planned_s, 0);) {
         if (mark->entry->has_cursor && !slice_equal(mark->entry->id, table->draft.image.id)) {
             return true;
         }
@@ -59,7 +59,7 @@ static bool has_participant_without_record(const struct lock_table *table, struc
 uint64_t rollout_wait_ms(const struct lock_table *table, const struct turn *turn)
 {
     const struct pool_entry *first = find_first_participant(table);
-    bool waits = first != NULL && ((turn_is_planned(turn) && has_participant_without_record(table, first->job, turn)) ||
+    bool waits = first != nullptr && ((turn_is_planned(turn) && has_participant_without_record(table, first->job, turn)) ||
                                    has_host_without_job(table, first->job));
     return waits ? (uint64_t)(first->rolling.joined_wall_ms + ROLLOUT_MS - table->numbers.wall_ms) : 0;
 }
@@ -92,8 +92,8 @@ static void join_trigger(struct lock_table *table, const struct firing_image *or
 void rollout_join_triggers(struct lock_table *table)
 {
     struct schedule_draft *draft = &table->draft;
-    const struct pool_entry *first = draft->image.has_timetable ? find_first_participant(table) : NULL;
-    if (first == NULL) {
+    const struct pool_entry *first = draft->image.has_timetable ? find_first_participant(table) : nullptr;
+    if (first == nullptr) {
         return;
     }
     bool has_joined = false;

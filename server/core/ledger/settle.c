@@ -115,7 +115,7 @@ static void settle_started(struct lock_table *table, size_t position, const stru
                            enum firing_state state)
 {
     struct firing_image *record = &table->draft.firings[position];
-    if (run != NULL) {
+    if (run != nullptr) {
         show_run(record, run);
         record->lacks_result = state == FIRING_SUCCEEDED && run_lacks_result(run) &&
                                table->numbers.rules_version >= RULES_VERSION_UNKNOWN_RESULTS;
@@ -132,7 +132,7 @@ static void settle_started(struct lock_table *table, size_t position, const stru
 static void share_success(struct lock_table *table, const struct occurrence_key *key, const struct run_image *run)
 {
     struct schedule_draft *draft = &table->draft;
-    for (const struct firing_image *other = NULL; (other = joined_next(draft, key, other)) != NULL;) {
+    for (const struct firing_image *other = nullptr; (other = joined_next(draft, key, other)) != nullptr;) {
         if (other->state != FIRING_SUCCEEDED) {
             settle_started(table, (size_t)(other - draft->firings), run, FIRING_SUCCEEDED);
         }
@@ -142,7 +142,7 @@ static void share_success(struct lock_table *table, const struct occurrence_key 
 static void settle_failure(struct lock_table *table, size_t position, const struct run_image *run)
 {
     struct firing_image *record = &table->draft.firings[position];
-    if (run != NULL) {
+    if (run != nullptr) {
         show_run(record, run);
         record->reason = firing_reason_of_failure(run);
     } else if (!firing_reason_is_failure(record->reason)) {
@@ -155,7 +155,7 @@ static void settle_failure(struct lock_table *table, size_t position, const stru
 static void settle_stopped(struct lock_table *table, size_t position, const struct run_image *run)
 {
     struct firing_image *record = &table->draft.firings[position];
-    if (run != NULL || record->attempts == 0) {
+    if (run != nullptr || record->attempts == 0) {
         show_run(record, record->attempts > 0 ? run : &(struct run_image){0});
     }
     if (record->attempts > 0) {
@@ -214,7 +214,7 @@ static bool outage_outlasted_window(const struct firing_image *record, const str
  * counts as a failed start. */
 static void explain_abandonment(struct lock_table *table, struct firing_image *record, const struct run_image *run)
 {
-    const struct run_report report = run != NULL ? run->report : (struct run_report){0};
+    const struct run_report report = run != nullptr ? run->report : (struct run_report){0};
     bool is_returned = report.failure == FIRING_REASON_RETURNED;
     if (firing_reason_is_decline(report.failure)) {
         enum reason_source source = report.failure == FIRING_REASON_SKIPPED ? SOURCE_SKIP_AFTER_GRANT : SOURCE_DECLINE;
@@ -226,7 +226,7 @@ static void explain_abandonment(struct lock_table *table, struct firing_image *r
                (!is_returned && !run_report_is_empty(&report))) {
         (void)firing_offer_reason(record, SOURCE_FAILED_START, FIRING_REASON_COULD_NOT_START);
     } else if (!is_returned) {
-        bool was_down = run != NULL && outage_outlasted_window(record, run);
+        bool was_down = run != nullptr && outage_outlasted_window(record, run);
         (void)firing_offer_reason(record, SOURCE_UNUSED_GRANT,
                                   was_down ? FIRING_REASON_SERVICE_DOWN : FIRING_REASON_COULD_NOT_START);
     }
@@ -241,7 +241,7 @@ static void settle_never_started(struct lock_table *table, size_t position, cons
     struct firing_image *record = &draft->firings[position];
     show_run(record, &(struct run_image){0});
     bool was_missed = firing_has_been_missed(record);
-    bool is_late = was_missed || (run != NULL && run->acquired_wall_ms >= record->window_end_ms);
+    bool is_late = was_missed || (run != nullptr && run->acquired_wall_ms >= record->window_end_ms);
     if (keeps_reasons(table) && is_late && firing_reason_is_miss(record->reason)) {
         /* A record that was not missed yet stays open until a tick closes it, because the tick knows whether there was
          * an outage. */
@@ -265,12 +265,12 @@ static void reopen(struct firing_image *record)
 static void reopen_if_reported(struct schedule_draft *draft, struct firing_image *record,
                                const struct occurrence_key *key, const struct occurrence_history *history)
 {
-    const struct run_image *run = record->is_unreported ? draft_find_run(draft, record->token) : NULL;
-    if (run == NULL || run_is_unreported(run) || history->newest == NULL) {
+    const struct run_image *run = record->is_unreported ? draft_find_run(draft, record->token) : nullptr;
+    if (run == nullptr || run_is_unreported(run) || history->newest == nullptr) {
         return;
     }
     reopen(record);
-    for (struct firing_image *other = NULL; (other = joined_next(draft, key, other)) != NULL;) {
+    for (struct firing_image *other = nullptr; (other = joined_next(draft, key, other)) != nullptr;) {
         if (other->is_unreported) {
             reopen(other);
         }
@@ -291,23 +291,23 @@ void firing_settle(struct lock_table *table, size_t position)
     if (record->state == FIRING_SUCCEEDED) {
         /* A success is final. But the number of attempts can still drop, if another attempt is reported late as
          * abandoned. */
-        if (history.success != NULL && history.attempts < record->attempts) {
+        if (history.success != nullptr && history.attempts < record->attempts) {
             record->attempts = history.attempts;
         }
         return;
     }
     const struct occurrence_runs runs = draft_find_runs(draft, &key);
-    if (history.newest != NULL) {
-        record->is_claimed = runs.running != NULL && runs.running->is_unconfirmed;
+    if (history.newest != nullptr) {
+        record->is_claimed = runs.running != nullptr && runs.running->is_unconfirmed;
         record->is_given_up &= !record->is_claimed;
         record->attempts = history.attempts - (record->is_claimed && history.attempts > 0 ? 1 : 0);
     }
-    if (history.success != NULL || runs.closing != NULL) {
+    if (history.success != nullptr || runs.closing != nullptr) {
         settle_started(table, position, runs.closing, FIRING_SUCCEEDED);
         share_success(table, &key, runs.closing);
-    } else if (history.newest == NULL || record->is_claimed) {
+    } else if (history.newest == nullptr || record->is_claimed) {
         return;
-    } else if (runs.running != NULL) {
+    } else if (runs.running != nullptr) {
         settle_started(table, position, runs.running, FIRING_RUNNING);
     } else if (record->attempts == 0 &&
                (record->is_unplanned || (record->is_ahead && record->planned_s >= draft->image.timetable.next_s))) {
@@ -372,7 +372,7 @@ const struct firing_image *firing_granted_elsewhere(struct schedule_draft *draft
 {
     size_t position =
         is_named_by_service ? local_time_find_superseding(draft, facts, true) : find_twin(draft, key, facts);
-    return position != LEDGER_NONE && firing_is_granted(&draft->firings[position]) ? &draft->firings[position] : NULL;
+    return position != LEDGER_NONE && firing_is_granted(&draft->firings[position]) ? &draft->firings[position] : nullptr;
 }
 
 const struct firing_image *firing_waiting_trigger(const struct lock_table *table, bool knows_reruns)
@@ -384,7 +384,7 @@ const struct firing_image *firing_waiting_trigger(const struct lock_table *table
             return record;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Builds a new record for the requested instant. Returns false if the request can't have one: its occurrence is not an
@@ -552,14 +552,14 @@ static bool was_lost_before_pause(struct lock_table *table, const struct firing_
     }
     const struct table_freeze *pause = freezes_find_over(table, table->draft.image.id);
     int64_t last_wall_ms = firing_last_request_wall_ms(&table->draft.image, record);
-    return pause != NULL && last_wall_ms != 0 &&
+    return pause != nullptr && last_wall_ms != 0 &&
            !freeze_began_before(pause, reboots_postpone_loss(table, record, last_wall_ms));
 }
 
 static bool pause_began_after_due(struct lock_table *table, const struct firing_image *record)
 {
     const struct table_freeze *pause = freezes_find_over(table, table->draft.image.id);
-    return table->numbers.rules_version >= RULES_VERSION_LATER_PAUSES && pause != NULL &&
+    return table->numbers.rules_version >= RULES_VERSION_LATER_PAUSES && pause != nullptr &&
            pause->created_wall_ms / 1000 > record->planned_s;
 }
 
@@ -584,7 +584,7 @@ static struct firing_image *find_refused(struct lock_table *table, const struct 
     position = position != LEDGER_NONE ? position : find_twin(draft, request->key, request->facts);
     *is_new = position == LEDGER_NONE && open_for_refusal(table, request);
     position = *is_new ? ledger_find(draft, request->key) : position;
-    return position == LEDGER_NONE ? NULL : &draft->firings[position];
+    return position == LEDGER_NONE ? nullptr : &draft->firings[position];
 }
 
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason)
@@ -593,11 +593,11 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
     bool has_changed;
     struct firing_image *record = find_refused(table, request, &has_changed);
     enum reason_source source = source_of_refusal(table, request, reason);
-    if (record != NULL && record->reason == FIRING_REASON_REBOOTING &&
+    if (record != nullptr && record->reason == FIRING_REASON_REBOOTING &&
         table->numbers.rules_version >= RULES_VERSION_REBOOT_DELAYS) {
         source = SOURCE_AFTER_REBOOT;
     }
-    if (record != NULL && firing_is_waiting(record) && record->attempts == 0 &&
+    if (record != nullptr && firing_is_waiting(record) && record->attempts == 0 &&
         !(keeps_reasons(table) && window_is_over(table, record)) && !is_skipped_by_pause(table, record)) {
         has_changed |= note_giving_up(table, record, request);
         /* The request shows that the timetable is in use, so `idle_since_s` must be reset below. Count that reset as a
@@ -633,10 +633,10 @@ bool firing_note_ttl_refusal(struct lock_table *table, const struct firing_reque
     struct timetable_image *timetable = &table->draft.image.timetable;
     bool has_changed;
     struct firing_image *record = find_refused(table, request, &has_changed);
-    if (record != NULL && firing_is_waiting(record) && record->reason == FIRING_REASON_NOBODY_ASKED &&
+    if (record != nullptr && firing_is_waiting(record) && record->reason == FIRING_REASON_NOBODY_ASKED &&
         record->ttl_refusal == TTL_REFUSAL_NONE && !window_is_over(table, record)) {
         bool has_room = table_has_room(table, (struct table_growth){.bytes = request->holder.len});
-        timetable->ttl_refused_holder = has_room ? request->holder : slice_of(NULL);
+        timetable->ttl_refused_holder = has_room ? request->holder : slice_of(nullptr);
         record->ttl_refusal = refusal;
         has_changed = true;
     }

@@ -11,7 +11,7 @@
 /* The turns of a rolling job are exempt, because each host runs its own. A trigger is not a firing of any timetable. */
 static bool rules_apply(const struct lock_table *table, const struct acquire_command *acquire)
 {
-    return acquire != NULL && table->numbers.rules_version >= RULES_VERSION_SIDES && table->draft.image.has_timetable &&
+    return acquire != nullptr && table->numbers.rules_version >= RULES_VERSION_SIDES && table->draft.image.has_timetable &&
            !schedule_has_job(&table->draft.image) && !slice_is_present(acquire->constraints.job) &&
            !slice_begins(acquire->occurrence, slice_of(FIRING_TRIGGER_PREFIX));
 }
@@ -58,11 +58,11 @@ static bool has_just_run(struct schedule_draft *draft, const struct firing_facts
     const struct own_firing *own = &facts->own;
     int64_t period_s = MIN(own->instant_s - own->previous_s, gap->end_s - gap->start_s);
     if (gap->earlier_s == 0 || 2 * (own->instant_s - gap->start_s) > period_s ||
-        ledger_find_granted(draft, gap->earlier_s) == NULL) {
+        ledger_find_granted(draft, gap->earlier_s) == nullptr) {
         return false;
     }
     const struct firing_image *latest = ledger_find_granted(draft, gap->start_s);
-    return latest != NULL && (latest->state == FIRING_RUNNING || latest->state == FIRING_SUCCEEDED);
+    return latest != nullptr && (latest->state == FIRING_RUNNING || latest->state == FIRING_SUCCEEDED);
 }
 
 /* Whether a host has also asked for the declared timetable's previous firing. */
@@ -94,7 +94,7 @@ enum side_verdict sides_judge(struct lock_table *table, const struct put_timetab
     const struct firing_facts *facts = &command->facts;
     if (!rules_apply(table, command->acquire) ||
         has_same_times(&command->declaration.definition, &timetable->definition) ||
-        (has_own_firing(facts) && ledger_find_granted(draft, facts->own.instant_s) != NULL)) {
+        (has_own_firing(facts) && ledger_find_granted(draft, facts->own.instant_s) != nullptr)) {
         return SIDE_EXEMPT;
     }
     if (timetable->definition.is_enforced) { /* a host that names no firing gets one of the enforced timetable */
@@ -192,7 +192,7 @@ static struct side_image side_after(const struct lock_table *table, const struct
                               .asked_s = own->instant_s,
                               .next_s = own->next_s,
                               .asked_wall_ms = table->numbers.wall_ms};
-    bool is_in_row = before != NULL && before->asked_s == own->previous_s;
+    bool is_in_row = before != nullptr && before->asked_s == own->previous_s;
     if (is_in_row) {
         side.first_s = before->first_s;
         side.alternates_with = before->alternates_with;
@@ -223,7 +223,7 @@ bool sides_record(struct lock_table *table, const struct table_handle *handle, b
     size_t found = find_side(timetable, &command->declaration.definition);
     size_t place = found != NO_SIDE ? found : find_room(table, command->facts.own.instant_s);
     const struct side_image replaced = place < n_before ? draft->sides[place] : (struct side_image){0};
-    draft->sides[place] = side_after(table, command, place, found != NO_SIDE ? &replaced : NULL);
+    draft->sides[place] = side_after(table, command, place, found != NO_SIDE ? &replaced : nullptr);
     timetable->n_sides = MAX(n_before, place + 1);
     if (!table_draft_fits(table, handle, no_growth)) {
         draft->sides[place] = replaced;
@@ -257,7 +257,7 @@ void sides_note_departure(struct schedule_draft *draft, uint64_t hash, const str
     for (size_t i = 0; i < draft->image.timetable.n_sides; i++) {
         struct side_image *side = &draft->sides[i];
         bool leaves =
-            successor == NULL || (side->presence == SIDE_PRESENT && !has_same_times(successor, &side->definition));
+            successor == nullptr || (side->presence == SIDE_PRESENT && !has_same_times(successor, &side->definition));
         if (leaves && timetable_hashes_agree(timetable_definition_hash(&side->definition), hash) &&
             !has_host(&draft->image.timetable, side, hash)) {
             side->presence = SIDE_LEFT;

@@ -21,7 +21,7 @@ struct skip {
 
 bool skips_cover_round(const struct lock_table *table, uint64_t round)
 {
-    return pool_first(table, (struct pool){POOL_SKIPPED, table->draft.image.rolling.constraints.job, round}, 0) != NULL;
+    return pool_first(table, (struct pool){POOL_SKIPPED, table->draft.image.rolling.constraints.job, round}, 0) != nullptr;
 }
 
 static struct skip find_skip(const struct lock_table *table, int64_t planned_ms)
@@ -39,7 +39,7 @@ static struct skip find_skip(const struct lock_table *table, int64_t planned_ms)
         return (struct skip){FIRING_REASON_FROZEN, wait_ms};
     }
     const struct table_drain *drain = drains_find(table, participant_host(image->id, schedule_job(image)));
-    if (freeze == NULL && drain != NULL && drain->image.created_wall_ms < planned_ms) {
+    if (freeze == nullptr && drain != nullptr && drain->image.created_wall_ms < planned_ms) {
         return (struct skip){FIRING_REASON_DRAINED, wait_ms > DRAIN_WAIT_MS ? wait_ms : DRAIN_WAIT_MS};
     }
     return (struct skip){.reason = FIRING_REASON_NONE};
@@ -60,7 +60,7 @@ static bool apply_to_record(struct lock_table *table, size_t position)
             rolling->skipped_round_s = record->planned_s;
         }
         record->reason = skip.reason;
-        record->has_host_pause = freezes_pause_host(table, table->draft.image.id, rolling->constraints.job, NULL);
+        record->has_host_pause = freezes_pause_host(table, table->draft.image.id, rolling->constraints.job, nullptr);
         firing_close(table, position);
         return true;
     }

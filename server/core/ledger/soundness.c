@@ -44,7 +44,7 @@ static bool sides_are_sound(const struct timetable_image *timetable)
     for (size_t i = 0; i < timetable->n_sides; i++) {
         const struct side_image *side = &timetable->sides[i];
         uint32_t others = (SIDE_BIT(timetable->n_sides) - 1) & ~SIDE_BIT(i);
-        if (timetable_field_out_of_range(&side->definition) != NULL || !is_within(side->holder, LIMIT_NAME_BYTES) ||
+        if (timetable_field_out_of_range(&side->definition) != nullptr || !is_within(side->holder, LIMIT_NAME_BYTES) ||
             side->first_s <= 0 || side->first_s > side->asked_s || side->asked_s >= side->next_s ||
             side->next_s > FIRING_NEVER_S || !table_wall_is_sound(side->asked_wall_ms) ||
             ((side->alternates_with | side->differs_from) & ~others) != 0 || side->presence > SIDE_RETURNED) {
@@ -75,7 +75,7 @@ static bool presence_is_sound(const struct timetable_image *timetable)
     if (timetable->info.expected_every_ms == 0 && timetable->expected_wall_ms != 0) {
         return false;
     }
-    return job_info_field_out_of_range(&timetable->info) == NULL && table_wall_is_sound(timetable->expected_wall_ms) &&
+    return job_info_field_out_of_range(&timetable->info) == nullptr && table_wall_is_sound(timetable->expected_wall_ms) &&
            timetable->unlisted.len % UNLISTED_BYTES == 0 && timetable->unlisted.len <= DRAFT_UNLISTED_BYTES &&
            timetable->hostless_wall_ms >= 0 && table_wall_is_sound(timetable->hostless_wall_ms);
 }
@@ -105,7 +105,7 @@ static bool refused_holder_is_sound(struct slice holder)
 
 static bool timetable_is_sound(const struct timetable_image *timetable, const struct table_image *numbers)
 {
-    return timetable_field_out_of_range(&timetable->definition) == NULL && timetable->next_s >= 0 &&
+    return timetable_field_out_of_range(&timetable->definition) == nullptr && timetable->next_s >= 0 &&
            timetable->next_s <= FIRING_NEVER_S && is_instant(timetable->last_closed_s) &&
            is_instant(timetable->idle_since_s) && change_is_sound(timetable, numbers) &&
            unplanned_is_sound(timetable) && declarers_are_sound(timetable) && migration_is_sound(timetable) &&
@@ -274,7 +274,7 @@ bool rolling_is_sound(const struct schedule_image *image, const struct table_ima
     const struct slice host = participant_host(image->id, rolling->constraints.job);
     return report_is_sound(rolling) && participant_times_are_sound(rolling) &&
            rolling->waived_token < numbers->next_token &&
-           constraints_field_out_of_range(&rolling->constraints, image->id, host) == NULL &&
+           constraints_field_out_of_range(&rolling->constraints, image->id, host) == nullptr &&
            rolling->participation <= (slice_is_present(host) ? PARTICIPATION_PLACEHOLDER : PARTICIPATION_NONE) &&
            halt_is_sound(&rolling->halt, numbers) && rolling->pause_end_ms <= numbers->now_ms + LIMIT_TTL_MS &&
            (rolling->pause_end_ms != 0 ? is_group(rolling->pause_group) : !slice_is_present(rolling->pause_group));

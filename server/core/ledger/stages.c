@@ -24,7 +24,7 @@ static struct slice own_job(const struct lock_table *table)
 static uint64_t job_epoch(const struct lock_table *table)
 {
     const struct pool_mark *newest = pool_first(table, pool_of(POOL_EPOCH, own_job(table)), 0);
-    uint64_t of_others = newest == NULL ? 1 : LIMIT_NUMBER_MAX - newest->value;
+    uint64_t of_others = newest == nullptr ? 1 : LIMIT_NUMBER_MAX - newest->value;
     uint64_t own = table->draft.image.rolling.report.epoch;
     return own > of_others ? own : of_others;
 }
@@ -56,7 +56,7 @@ struct stage_report stages_take_report(const struct lock_table *table, const str
 static bool is_waited_for(const struct lock_table *table, const struct turn *turn, const struct pool_entry *participant)
 {
     return !slice_equal(participant->id, table->draft.image.id) &&
-           (participant->has_grant || turn->is_forced || freezes_find_over(table, participant->id) == NULL);
+           (participant->has_grant || turn->is_forced || freezes_find_over(table, participant->id) == nullptr);
 }
 
 /* Returns the first mark in `pool` that has a value below `value` and belongs to a participant for which `turn` must
@@ -65,12 +65,12 @@ static const struct pool_mark *find_below(const struct lock_table *table, const 
                                           uint64_t value)
 {
     struct pool_cursor at = pool_seek(table, pool, 0);
-    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL && mark->value < value;) {
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != nullptr && mark->value < value;) {
         if (is_waited_for(table, turn, mark->entry)) {
             return mark;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Finds a participant that has yet to report its stage for the turn's round, or returns NULL. One that has had an
@@ -79,13 +79,13 @@ static const struct pool_mark *find_unreported(const struct lock_table *table, c
 {
     const uint64_t epoch = job_epoch(table);
     struct pool_cursor at = pool_seek(table, (struct pool){POOL_REPORT, own_job(table), turn->round}, 0);
-    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL && mark->value < epoch;) {
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != nullptr && mark->value < epoch;) {
         bool has_started = table->numbers.rules_version >= RULES_VERSION_FINAL_REPORTS && mark->has_attempt;
         if (!has_started && is_waited_for(table, turn, mark->entry)) {
             return mark;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Finds a participant of a lower stage that has not finished its turn, or returns NULL. Normally only the turn's own
@@ -100,16 +100,16 @@ static const struct pool_mark *find_unfinished(const struct lock_table *table, c
     }
     const struct pool_mark *mark =
         find_below(table, turn, (struct pool){POOL_UNFINISHED, own_job(table), turn->round}, turn->stage);
-    if (mark != NULL || !turn->is_for_remaining) {
+    if (mark != nullptr || !turn->is_for_remaining) {
         return mark;
     }
     struct pool_cursor at = pool_seek(table, of_any_round, 0);
-    while ((mark = pool_next(&at)) != NULL && mark->value < turn->stage) {
+    while ((mark = pool_next(&at)) != nullptr && mark->value < turn->stage) {
         if (mark->entry->succeeded_s < turn->began_s && is_waited_for(table, turn, mark->entry)) {
             return mark;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Whether to ignore a participant's failure in an earlier round (from feature version 7 on). The failure is ignored if
@@ -126,21 +126,21 @@ static const struct pool_mark *find_fault(const struct lock_table *table, const 
 {
     const struct pool faults = pool_of(POOL_FAULT, own_job(table));
     const struct pool_mark *mark = pool_first(table, faults, 0);
-    for (; mark != NULL && mark->value < turn->stage; mark = pool_first(table, faults, mark->value + 1)) {
+    for (; mark != nullptr && mark->value < turn->stage; mark = pool_first(table, faults, mark->value + 1)) {
         const struct pool successes = {POOL_SUCCESS, own_job(table), mark->value};
-        if (pool_first(table, successes, (uint64_t)turn->began_s * 1000) != NULL) {
+        if (pool_first(table, successes, (uint64_t)turn->began_s * 1000) != nullptr) {
             continue;
         }
         /* Skip the draft's own participant. The pool may still list it under the stage that it had before its current
          * report. */
         struct pool_cursor at = pool_seek(table, faults, mark->value);
-        for (const struct pool_mark *other; (other = pool_next(&at)) != NULL && other->value == mark->value;) {
+        for (const struct pool_mark *other; (other = pool_next(&at)) != nullptr && other->value == mark->value;) {
             if (!slice_equal(other->entry->id, table->draft.image.id) && !is_fault_excused(table, turn, other->entry)) {
                 return other;
             }
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static struct stage_hold hold_by(enum hold_kind kind, const struct pool_mark *mark)
@@ -152,24 +152,24 @@ struct stage_hold stages_find_hold(const struct lock_table *table, const struct 
 {
     const struct slice job = own_job(table);
     if (table->draft.image.rolling.constraints.staging == STAGING_NONE &&
-        pool_first(table, pool_of(POOL_STAGED, job), 0) == NULL) {
+        pool_first(table, pool_of(POOL_STAGED, job), 0) == nullptr) {
         return (struct stage_hold){0};
     }
     const struct pool_mark *mark = find_unfinished(table, turn);
-    if (mark != NULL) {
+    if (mark != nullptr) {
         return hold_by(HOLD_STAGE, mark);
     }
     mark = find_unreported(table, turn);
-    if (mark != NULL) {
+    if (mark != nullptr) {
         return hold_by(HOLD_REPORT, mark);
     }
     mark = turn_is_planned(turn) ? find_below(table, turn, pool_of(POOL_CURSOR, job), (uint64_t)turn->planned_s + 1)
-                                 : NULL;
-    if (mark != NULL) {
+                                 : nullptr;
+    if (mark != nullptr) {
         return hold_by(HOLD_TICK, mark);
     }
     mark = find_fault(table, turn);
-    return mark != NULL ? hold_by(HOLD_FAULT, mark) : (struct stage_hold){0};
+    return mark != nullptr ? hold_by(HOLD_FAULT, mark) : (struct stage_hold){0};
 }
 
 /* ---- the order within a stage ---- */
@@ -197,7 +197,7 @@ uint64_t stages_count_unopened(const struct lock_table *table, const struct turn
         return 0;
     }
     const struct pool_entry *own = pools_find(table, image->id);
-    bool counts_itself = own != NULL && own->has_cursor && image->timetable.next_s <= turn->planned_s;
+    bool counts_itself = own != nullptr && own->has_cursor && image->timetable.next_s <= turn->planned_s;
     return count_below(table, pool_of(POOL_CURSOR, own_job(table)), (uint64_t)turn->planned_s + 1) - counts_itself;
 }
 

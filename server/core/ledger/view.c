@@ -16,12 +16,12 @@ static struct firing_view view_with_run(const struct schedule_draft *draft, cons
 {
     struct firing_view view = {.schedule_id = draft->image.id,
                                .record = *record,
-                               .message = run == NULL ? slice_of(NULL) : run->report.message};
+                               .message = run == nullptr ? slice_of(nullptr) : run->report.message};
     if (record->state == FIRING_RUNNING) {
         view.record.reason = FIRING_REASON_NONE;
     }
     const struct refusal_note *note = &draft->image.timetable.note;
-    if (run == NULL && note->planned_s == record->planned_s && note->trigger == record->trigger &&
+    if (run == nullptr && note->planned_s == record->planned_s && note->trigger == record->trigger &&
         note->reason == view.record.reason) {
         view.message = note->message;
         view.cause = refusal_note_cause(note);
@@ -37,7 +37,7 @@ struct firing_view firing_view_of(const struct schedule_draft *draft, const stru
 void firing_view_judge_result(const struct lock_table *table, const struct run_image *run, struct firing_view *view)
 {
     /* A record from before feature version 11 lacks the flag, but its run may still be there. */
-    view->record.lacks_result |= view->record.state == FIRING_SUCCEEDED && run != NULL && run_lacks_result(run);
+    view->record.lacks_result |= view->record.state == FIRING_SUCCEEDED && run != nullptr && run_lacks_result(run);
     lost_periods_annotate(&table->numbers, view);
 }
 
@@ -126,19 +126,19 @@ void timetable_view_of(const struct lock_table *table, struct schedule_draft *dr
 
 static bool read_view(struct lock_table *table, const struct table_handle *handle, struct timetable_view *view)
 {
-    if (handle != NULL) {
+    if (handle != nullptr) {
         schedule_unpack(table_schedule(table, handle), &table->draft);
         timetable_view_of(table, &table->draft, view);
     }
-    return handle != NULL;
+    return handle != nullptr;
 }
 
 static bool read_plan(const struct lock_table *table, const struct table_handle *handle, struct timetable_plan *plan)
 {
-    if (handle != NULL) {
+    if (handle != nullptr) {
         schedule_plan(table_schedule(table, handle), plan);
     }
-    return handle != NULL;
+    return handle != nullptr;
 }
 
 static const struct table_handle *find_after(const struct lock_table *table, const struct list_query *query,
@@ -148,10 +148,10 @@ static const struct table_handle *find_after(const struct lock_table *table, con
     table_seek_timetables(table, slice_compare(query->after_id, query->prefix) > 0 ? query->after_id : query->prefix,
                           only_triggered, &at);
     const struct table_handle *handle = table_next(&at);
-    if (handle != NULL && slice_equal(schedule_id(table_schedule(table, handle)), query->after_id)) {
+    if (handle != nullptr && slice_equal(schedule_id(table_schedule(table, handle)), query->after_id)) {
         handle = table_next(&at);
     }
-    return handle != NULL && slice_begins(schedule_id(table_schedule(table, handle)), query->prefix) ? handle : NULL;
+    return handle != nullptr && slice_begins(schedule_id(table_schedule(table, handle)), query->prefix) ? handle : nullptr;
 }
 
 bool lock_table_timetable(struct lock_table *table, struct slice schedule_id, struct timetable_view *view)

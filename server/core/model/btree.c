@@ -60,9 +60,9 @@ void ordered_init(struct ordered *set, const struct ordered_order *order, const 
 void ordered_close(struct ordered *set)
 {
     struct ordered_page *level = set->root;
-    for (size_t height = set->height; level != NULL; height--) {
-        struct ordered_page *below = height > 0 ? level->children[0] : NULL;
-        while (level != NULL) {
+    for (size_t height = set->height; level != nullptr; height--) {
+        struct ordered_page *below = height > 0 ? level->children[0] : nullptr;
+        while (level != nullptr) {
             struct ordered_page *next = level->next;
             free(level);
             level = next;
@@ -85,7 +85,7 @@ void ordered_close_and_free(struct ordered *set)
 
 static int compare(const struct ordered *set, const struct target *target, uint64_t value)
 {
-    return target->probe != NULL ? set->order->compare_probe(set->argument, target->probe, value)
+    return target->probe != nullptr ? set->order->compare_probe(set->argument, target->probe, value)
                                  : set->order->compare(set->argument, target->value, value);
 }
 
@@ -127,7 +127,7 @@ static struct ordered_cursor seek(const struct ordered *set, const struct target
 {
     const struct ordered_page *page = set->root;
     *is_equal = false;
-    if (page == NULL) {
+    if (page == nullptr) {
         return (struct ordered_cursor){0};
     }
     for (size_t height = set->height; height > 0; height--) {
@@ -163,10 +163,10 @@ struct ordered_cursor ordered_first(const struct ordered *set)
 
 bool ordered_next(struct ordered_cursor *cursor, uint64_t *value)
 {
-    if (cursor->leaf != NULL && cursor->position == cursor->leaf->len) {
+    if (cursor->leaf != nullptr && cursor->position == cursor->leaf->len) {
         *cursor = (struct ordered_cursor){.leaf = cursor->leaf->next};
     }
-    if (cursor->leaf == NULL) {
+    if (cursor->leaf == nullptr) {
         return false;
     }
     *value = cursor->leaf->values[cursor->position++];
@@ -179,7 +179,7 @@ uint64_t ordered_rank(const struct ordered *set, const void *probe)
     const struct ordered_page *page = set->root;
     uint64_t rank = 0;
     bool is_equal;
-    if (page == NULL) {
+    if (page == nullptr) {
         return 0;
     }
     for (size_t height = set->height; height > 0; height--) {
@@ -197,7 +197,7 @@ uint64_t ordered_rank(const struct ordered *set, const void *probe)
 static struct ordered_page *page_new(bool is_inner)
 {
     struct ordered_page *page = calloc(1, is_inner ? INNER_BYTES : LEAF_BYTES);
-    CHECK(page != NULL);
+    CHECK(page != nullptr);
     return page;
 }
 
@@ -341,7 +341,7 @@ static void path_count(const struct path *path, struct ordered_page *leaf, int c
 
 static void grow_root(struct ordered *set)
 {
-    if (set->root == NULL) {
+    if (set->root == nullptr) {
         CHECK(set->height == 0);
         set->root = page_new(false);
     } else if (set->root->len == PAGE_LEN_MAX) {
@@ -363,7 +363,7 @@ static void shrink_root(struct ordered *set)
         set->height--;
         free(root);
     } else if (root->len == 0) {
-        set->root = NULL;
+        set->root = nullptr;
         free(root);
     }
 }
@@ -380,7 +380,7 @@ static bool append(struct ordered *set, uint64_t value)
         path_append(&path, last, last->len - 1);
         last = last->children[last->len - 1];
     }
-    if (last == NULL || last->len == PAGE_LEN_MAX ||
+    if (last == nullptr || last->len == PAGE_LEN_MAX ||
         set->order->compare(set->argument, value, last->values[last->len - 1]) <= 0) {
         return false;
     }
@@ -428,7 +428,7 @@ bool ordered_remove(struct ordered *set, uint64_t value)
     const struct target target = {.value = value};
     struct path path = {.len = 0};
     struct ordered_page *page = set->root;
-    if (page == NULL) {
+    if (page == nullptr) {
         return false;
     }
     for (size_t height = set->height; height > 0; height--) {
@@ -466,7 +466,7 @@ static void check_page(const struct ordered *set, const struct ordered_page *pag
     for (size_t i = 1; i < page->len; i++) {
         CHECK(set->order->compare(set->argument, page->values[i - 1], page->values[i]) < 0);
     }
-    if (page->next != NULL) {
+    if (page->next != nullptr) {
         CHECK(set->order->compare(set->argument, page->values[page->len - 1], page->next->values[0]) < 0);
     }
 }
@@ -475,18 +475,18 @@ void ordered_check(const struct ordered *set)
 {
     const struct ordered_page *level = set->root;
     uint64_t count = 0;
-    CHECK(level != NULL || (set->count == 0 && set->height == 0));
-    for (size_t height = set->height; level != NULL; height--) {
-        const struct ordered_page *first_below = height > 0 ? level->children[0] : NULL;
+    CHECK(level != nullptr || (set->count == 0 && set->height == 0));
+    for (size_t height = set->height; level != nullptr; height--) {
+        const struct ordered_page *first_below = height > 0 ? level->children[0] : nullptr;
         const struct ordered_page *below = first_below;
-        for (const struct ordered_page *page = level; page != NULL; page = page->next) {
+        for (const struct ordered_page *page = level; page != nullptr; page = page->next) {
             check_page(set, page, height);
             for (size_t i = 0; height > 0 && i < page->len; i++, below = below->next) {
-                CHECK(below != NULL && page->children[i] == below && page->values[i] == below->values[0]);
+                CHECK(below != nullptr && page->children[i] == below && page->values[i] == below->values[0]);
             }
             count += height == 0 ? page->len : 0;
         }
-        CHECK(below == NULL);
+        CHECK(below == nullptr);
         level = first_below;
     }
     CHECK(count == set->count);

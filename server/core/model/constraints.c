@@ -42,7 +42,7 @@ static const char *turn_field_out_of_range(const struct constraints *constraints
         return "max_failures";
     }
     uint32_t last_stage = constraints->staging == STAGING_FIXED ? LIMIT_STAGE : 0;
-    return constraints->staging > STAGING_REPORTED || constraints->stage > last_stage ? "stage" : NULL;
+    return constraints->staging > STAGING_REPORTED || constraints->stage > last_stage ? "stage" : nullptr;
 }
 
 const char *constraints_field_out_of_range(const struct constraints *constraints, struct slice schedule_id,
@@ -54,7 +54,7 @@ const char *constraints_field_out_of_range(const struct constraints *constraints
                       constraints_need_rounds(constraints)) {
         return "job";
     }
-    if (has_job && turn_field_out_of_range(constraints) != NULL) {
+    if (has_job && turn_field_out_of_range(constraints) != nullptr) {
         return turn_field_out_of_range(constraints);
     }
     if (constraints->pause_ms > LIMIT_TTL_MS) {
@@ -63,7 +63,7 @@ const char *constraints_field_out_of_range(const struct constraints *constraints
     if (slice_is_present(constraints->group) && !is_name(constraints->group)) {
         return "group";
     }
-    return slice_is_present(constraints->after) && !parents_are_sound(constraints, schedule_id) ? "after" : NULL;
+    return slice_is_present(constraints->after) && !parents_are_sound(constraints, schedule_id) ? "after" : nullptr;
 }
 
 bool constraints_equal(const struct constraints *a, const struct constraints *b)
@@ -105,7 +105,7 @@ size_t rolling_text_bytes(const struct rolling_image *rolling)
 {
     const struct slice *texts[] = ROLLING_TEXTS(rolling);
     size_t bytes = 0;
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         bytes += texts[i]->len;
     }
     return bytes;

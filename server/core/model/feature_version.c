@@ -20,7 +20,7 @@ static bool declares_list(const struct command *command)
     if (command->kind == COMMAND_PUT_TIMETABLE) {
         return timetable_has_list(&command->put_timetable.declaration.definition);
     }
-    return command->kind == COMMAND_ACQUIRE && command->acquire.declaration != NULL &&
+    return command->kind == COMMAND_ACQUIRE && command->acquire.declaration != nullptr &&
            timetable_has_list(&command->acquire.declaration->definition);
 }
 

@@ -36,7 +36,7 @@ static const char *const reason_names[FIRING_REASONS] = {
 const char *firing_state_name(enum firing_state state)
 {
     static const char *const names[] = {"open", "running", "succeeded", "failed", "missed"};
-    CHECK((size_t)state < sizeof names / sizeof names[0]);
+    CHECK((size_t)state < _Countof(names));
     return names[state];
 }
 
@@ -76,7 +76,7 @@ const char *run_report_field_out_of_range(const struct run_report *report, bool 
     bool is_by_admin = report->failure == FIRING_REASON_REVOKED || report->failure == FIRING_REASON_STOPPED;
     bool may_be_reported = has_failed ? firing_reason_is_failure(report->failure) && !is_by_admin
                                       : firing_reason_is_voluntary(report->failure);
-    return report->failure == FIRING_REASON_NONE || may_be_reported ? NULL : "reason";
+    return report->failure == FIRING_REASON_NONE || may_be_reported ? nullptr : "reason";
 }
 
 struct slice firing_name(const struct firing_image *record, char name[FIRING_NAME_BYTES])

@@ -164,7 +164,7 @@ void unpack_timetable(struct packed *in, struct schedule_draft *draft)
 void pack_rolling(struct packing *out, struct rolling_image *rolling)
 {
     struct slice *texts[] = ROLLING_TEXTS(rolling);
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         put_slice(out, texts[i]);
     }
     put_number(out, rolling->constraints.pause_ms);
@@ -196,7 +196,7 @@ void pack_rolling(struct packing *out, struct rolling_image *rolling)
 void unpack_rolling(struct packed *in, struct rolling_image *rolling)
 {
     struct slice *texts[] = ROLLING_TEXTS(rolling);
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         *texts[i] = take_slice(in);
     }
     rolling->constraints.pause_ms = take_number(in);

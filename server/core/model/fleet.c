@@ -6,14 +6,14 @@
 const char *agent_state_name(enum agent_state state)
 {
     static const char *const names[] = {"up", "stopped", "down"};
-    CHECK((size_t)state < sizeof names / sizeof names[0]);
+    CHECK((size_t)state < _Countof(names));
     return names[state];
 }
 
 static bool split_off(struct slice *rest, char end, struct slice *part)
 {
-    const uint8_t *at = rest->len == 0 ? NULL : memchr(rest->base, end, rest->len);
-    if (at == NULL) {
+    const uint8_t *at = rest->len == 0 ? nullptr : memchr(rest->base, end, rest->len);
+    if (at == nullptr) {
         return false;
     }
     *part = (struct slice){.base = rest->base, .len = (size_t)(at - rest->base)};
@@ -120,7 +120,7 @@ const char *agent_report_field_out_of_range(const struct agent_report *report)
     if (slice_is_present(report->warnings) && !job_messages_are_sound(report->warnings)) {
         return "warnings";
     }
-    return job_messages_are_sound(report->cannot_start) ? NULL : "cannot_start";
+    return job_messages_are_sound(report->cannot_start) ? nullptr : "cannot_start";
 }
 
 uint64_t job_lines_hash(struct slice jobs, struct slice definitions)

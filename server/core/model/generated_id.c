@@ -9,7 +9,7 @@ enum { LINE_HASH_DIGITS = 12, ERROR_HASH_DIGITS = 8 };
 static size_t cut_number(struct slice *id)
 {
     size_t begin = id->len;
-    while (begin > 0 && strchr("0123456789abcdef", id->base[begin - 1]) != NULL) {
+    while (begin > 0 && strchr("0123456789abcdef", id->base[begin - 1]) != nullptr) {
         begin--;
     }
     size_t n_digits = id->len - begin;
@@ -22,7 +22,7 @@ static size_t cut_number(struct slice *id)
 
 static bool contains(struct slice id, const char *part)
 {
-    return memmem(id.base, id.len, part, strlen(part)) != NULL;
+    return memmem(id.base, id.len, part, strlen(part)) != nullptr;
 }
 
 bool id_is_generated(struct slice id)

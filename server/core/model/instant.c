@@ -221,12 +221,12 @@ static bool is_zone_or_calendar(struct slice text)
     if (slice_begins(text, slice_of("!"))) {
         text = (struct slice){.base = text.base + 1, .len = text.len - 1};
     }
-    if (text.len == 0 || memchr(text.base, '=', text.len) != NULL) {
+    if (text.len == 0 || memchr(text.base, '=', text.len) != nullptr) {
         return slice_begins(text, slice_of("u-ca="));
     }
     uint8_t first = text.base[0];
     return (first >= 'A' && first <= 'Z') || first == '+' || first == '-' || slice_equal(text, slice_of("utc")) ||
-           (first >= 'a' && first <= 'z' && memchr(text.base, '/', text.len) != NULL);
+           (first >= 'a' && first <= 'z' && memchr(text.base, '/', text.len) != nullptr);
 }
 
 static void skip_suffixes(struct reader *reader)

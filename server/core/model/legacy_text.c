@@ -8,7 +8,7 @@
 static struct slice text_after(struct slice text, const char *prefix)
 {
     if (!slice_begins(text, slice_of(prefix))) {
-        return slice_of(NULL);
+        return slice_of(nullptr);
     }
     return (struct slice){.base = text.base + strlen(prefix), .len = text.len - strlen(prefix)};
 }
@@ -32,10 +32,10 @@ static struct slice halting_host_in(struct slice message)
         return host;
     }
     const uint8_t *comma = memchr(host.base, ',', host.len);
-    if (comma != NULL) {
+    if (comma != nullptr) {
         host.len = (size_t)(comma - host.base);
     }
-    return text_is_visible(host, LIMIT_NAME_BYTES) ? host : slice_of(NULL);
+    return text_is_visible(host, LIMIT_NAME_BYTES) ? host : slice_of(nullptr);
 }
 
 struct refusal_cause refusal_note_cause(const struct refusal_note *note)

@@ -86,12 +86,12 @@ static struct candidate first_to_forget(const struct trimming *trimming, enum ki
         const struct occurrence_image *record = &image->occurrences[i];
         const struct candidate candidate = {i, record,
                                             occurrence_key_of_image(record, trimming->numbers->rules_version)};
-        if ((first.record == NULL || forgotten_before(&candidate, &first, kind)) &&
+        if ((first.record == nullptr || forgotten_before(&candidate, &first, kind)) &&
             !schedule_image_has_grant(image, record->run_token)) {
             first = candidate;
         }
     }
-    CHECK(first.record != NULL);
+    CHECK(first.record != nullptr);
     return first;
 }
 

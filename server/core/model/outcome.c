@@ -10,7 +10,7 @@ static const char *const run_names[] = {"running", "succeeded", "failed", "aband
 
 static const char *const step_names[] = {"joining", "joined", "leaving", "removed"};
 
-#define COUNT(array) (sizeof(array) / sizeof(array)[0])
+#define COUNT(array) _Countof(array)
 
 const char *outcome_code_name(enum outcome_code code)
 {
@@ -76,7 +76,7 @@ static bool member_answers(const struct outcome *outcome, struct slice name)
 
 static bool timetable_answers(const struct outcome *outcome, struct slice schedule_id)
 {
-    return outcome->timetable != NULL && slice_equal(outcome->timetable->plan.schedule_id, schedule_id);
+    return outcome->timetable != nullptr && slice_equal(outcome->timetable->plan.schedule_id, schedule_id);
 }
 
 static bool result_answers(const struct outcome *result, const struct renew_command *renewal)
@@ -142,7 +142,7 @@ bool outcome_answers(const struct outcome *outcome, const struct command *comman
     case COMMAND_DELETE_TIMETABLE:
         return timetable_answers(outcome, command->delete_timetable.schedule_id);
     case COMMAND_TRIGGER:
-        return outcome->firing != NULL && slice_equal(outcome->firing->schedule_id, command->trigger.schedule_id);
+        return outcome->firing != nullptr && slice_equal(outcome->firing->schedule_id, command->trigger.schedule_id);
     case COMMAND_HEARTBEAT:
         return outcome->fleet.revision != 0;
     case COMMAND_PUT_DRAIN:
@@ -170,8 +170,8 @@ bool outcome_answers(const struct outcome *outcome, const struct command *comman
 
 const char *grant_phase_name(enum grant_phase phase)
 {
-    static const char *const names[] = {NULL, "verifying", "rebooting", "waiting_to_reboot"};
-    CHECK((size_t)phase < sizeof names / sizeof names[0]);
+    static const char *const names[] = {nullptr, "verifying", "rebooting", "waiting_to_reboot"};
+    CHECK((size_t)phase < _Countof(names));
     return names[phase];
 }
 

@@ -42,7 +42,7 @@ static inline void put_bytes(struct packing *out, const void *bytes, size_t len)
  * when the schedule's old block is freed. */
 static inline void put_slice(struct packing *out, struct slice *slice)
 {
-    if (slice->base == NULL) {
+    if (slice->base == nullptr) {
         put_number(out, 0);
         return;
     }

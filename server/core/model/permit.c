@@ -22,23 +22,23 @@ bool permit_role_parse(struct slice name, enum permit_role *role)
 
 bool permit_covers_all(const struct permit *permit)
 {
-    return permit == NULL || permit->prefixes[0].len == 0;
+    return permit == nullptr || permit->prefixes[0].len == 0;
 }
 
 bool permit_covers(const struct permit *permit, struct slice name)
 {
-    for (size_t i = 0; permit != NULL && i < permit->n_prefixes; i++) {
+    for (size_t i = 0; permit != nullptr && i < permit->n_prefixes; i++) {
         if (slice_begins(name, permit->prefixes[i])) {
             return true;
         }
     }
-    return permit == NULL;
+    return permit == nullptr;
 }
 
 struct reboot_obstacle permit_view_obstacle(const struct permit *permit, struct reboot_obstacle obstacle)
 {
     if (obstacle.kind == REBOOT_AWAITS_JOB && !permit_covers(permit, obstacle.name)) {
-        obstacle.name = slice_of(NULL);
+        obstacle.name = slice_of(nullptr);
     }
     return obstacle;
 }
@@ -47,7 +47,7 @@ bool permit_meets(const struct permit *permit, struct slice scope)
 {
     bool is_prefix = scope.len > 0 && scope.base[scope.len - 1] == '*';
     struct slice begin = {.base = scope.base, .len = scope.len - is_prefix};
-    for (size_t i = 0; permit != NULL && is_prefix && i < permit->n_prefixes; i++) {
+    for (size_t i = 0; permit != nullptr && is_prefix && i < permit->n_prefixes; i++) {
         if (slice_begins(permit->prefixes[i], begin)) {
             return true;
         }
@@ -75,14 +75,14 @@ static const char *refuse_lock(const struct permit *permit, struct slice schedul
     if (!permit_covers(permit, schedule_id)) {
         return not_covered;
     }
-    return slice_is_present(permit->holder) && !slice_equal(permit->holder, holder) ? not_its_holder : NULL;
+    return slice_is_present(permit->holder) && !slice_equal(permit->holder, holder) ? not_its_holder : nullptr;
 }
 
 static const char *refuse_constrained(const struct permit *permit, struct slice schedule_id, struct slice holder,
                                       const struct constraints *constraints)
 {
     const char *refused = refuse_lock(permit, schedule_id, holder);
-    if (refused != NULL) {
+    if (refused != nullptr) {
         return refused;
     }
     if (slice_is_present(constraints->job) && !permit_covers(permit, constraints->job)) {
@@ -97,13 +97,13 @@ static const char *refuse_constrained(const struct permit *permit, struct slice 
             return "The token's prefixes don't cover every job in constraints.after. Use a token that covers them.";
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static const char *refuse_batch(const struct permit *permit, const struct renew_batch_command *batch)
 {
-    const char *refused = NULL;
-    for (size_t i = 0; i < batch->n_renewals && refused == NULL; i++) {
+    const char *refused = nullptr;
+    for (size_t i = 0; i < batch->n_renewals && refused == nullptr; i++) {
         refused = refuse_lock(permit, batch->renewals[i].schedule_id, batch->bound_holder);
     }
     return refused;
@@ -127,13 +127,13 @@ static const char *refuse_heartbeat(const struct permit *permit, const struct he
     if (!is_covered) {
         return not_covered;
     }
-    return slice_is_present(permit->holder) && !slice_equal(permit->holder, heartbeat->host) ? not_its_holder : NULL;
+    return slice_is_present(permit->holder) && !slice_equal(permit->holder, heartbeat->host) ? not_its_holder : nullptr;
 }
 
 const char *permit_refuse(const struct permit *permit, const struct command *command)
 {
-    if (permit == NULL || permit->role == PERMIT_ADMIN) {
-        return NULL;
+    if (permit == nullptr || permit->role == PERMIT_ADMIN) {
+        return nullptr;
     }
     if (permit->role != PERMIT_LOCK) {
         return permit_role_refusal(PERMIT_LOCK);

@@ -28,7 +28,7 @@ static const struct released_form {
     [OUTCOME_EARLIER_STAGE] = {OUTCOME_GROUP_FULL, OBSTACLE_STAGE},
     [OUTCOME_OUT_OF_ORDER] = {OUTCOME_GROUP_FULL, OBSTACLE_ORDER},
 };
-#define FORMS (sizeof forms / sizeof forms[0])
+#define FORMS _Countof(forms)
 
 static struct released_form form_of(enum outcome_code code)
 {
@@ -61,7 +61,7 @@ enum obstacle released_obstacle(enum outcome_code code)
 const char *released_blocked_by(enum outcome_code code)
 {
     static const char *const names[OBSTACLES] = {
-        NULL,       "parallel", "pause",        "halt",   "host_down", "dependency", "parent_skipped", "parent_frozen",
+        nullptr,       "parallel", "pause",        "halt",   "host_down", "dependency", "parent_skipped", "parent_frozen",
         "declined", "rerun",    "stage_report", "reboot", "stage",     "order"};
     return names[released_obstacle(code)];
 }

@@ -4,7 +4,7 @@
 #include "core/model/command.h"
 
 #define SLOTS 2048u /* a power of two */
-_Static_assert(SLOTS >= 2 * LIMIT_RENEWALS && LIMIT_RENEWALS < UINT16_MAX, "the hash table is at most half full");
+static_assert(SLOTS >= 2 * LIMIT_RENEWALS && LIMIT_RENEWALS < UINT16_MAX, "the hash table is at most half full");
 
 static bool is_same(const struct renew_command *a, const struct renew_command *b)
 {

@@ -57,7 +57,7 @@ uint32_t occurrence_period_s(struct slice occurrence)
         const char *name;
         uint32_t seconds;
     } periods[] = {{"@minute", 60}, {"@hour", 3600}, {"@day", 86400}};
-    for (size_t i = 0; i < sizeof periods / sizeof periods[0]; i++) {
+    for (size_t i = 0; i < _Countof(periods); i++) {
         if (slice_equal(occurrence, slice_of(periods[i].name))) {
             return periods[i].seconds;
         }
@@ -126,7 +126,7 @@ bool schedule_image_has_grant(const struct schedule_image *image, uint64_t token
 
 struct grant_image *draft_find_grant(struct schedule_draft *draft, uint64_t token)
 {
-    return schedule_image_has_grant(&draft->image, token) ? &draft->grants[grant_position(&draft->image, token)] : NULL;
+    return schedule_image_has_grant(&draft->image, token) ? &draft->grants[grant_position(&draft->image, token)] : nullptr;
 }
 
 struct grant_image *draft_find_endless(struct schedule_draft *draft, struct slice holder)
@@ -138,7 +138,7 @@ struct grant_image *draft_find_endless(struct schedule_draft *draft, struct slic
             return grant;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct run_image *schedule_image_find_run(const struct schedule_image *image, uint64_t token)
@@ -153,13 +153,13 @@ const struct run_image *schedule_image_find_run(const struct schedule_image *ima
             len = half;
         }
     }
-    return first < image->n_runs && image->runs[first].token == token ? &image->runs[first] : NULL;
+    return first < image->n_runs && image->runs[first].token == token ? &image->runs[first] : nullptr;
 }
 
 struct run_image *draft_find_run(struct schedule_draft *draft, uint64_t token)
 {
     const struct run_image *run = schedule_image_find_run(&draft->image, token);
-    return run == NULL ? NULL : &draft->runs[run - draft->runs];
+    return run == nullptr ? nullptr : &draft->runs[run - draft->runs];
 }
 
 struct run_image *draft_find_run_by_key(struct schedule_draft *draft, struct slice idempotency_key)
@@ -169,7 +169,7 @@ struct run_image *draft_find_run_by_key(struct schedule_draft *draft, struct sli
             return &draft->runs[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct run_image *draft_find_run_by_occurrence(struct schedule_draft *draft, const struct occurrence_key *key,
@@ -181,7 +181,7 @@ struct run_image *draft_find_run_by_occurrence(struct schedule_draft *draft, con
             return &draft->runs[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct occurrence_image *draft_find_occurrence(struct schedule_draft *draft, uint64_t token)
@@ -191,7 +191,7 @@ struct occurrence_image *draft_find_occurrence(struct schedule_draft *draft, uin
             return &draft->occurrences[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool run_counts(const struct run_image *run)
@@ -228,7 +228,7 @@ struct occurrence_history draft_find_history(struct schedule_draft *draft, const
         if (!occurrence_key_equal(&remembered, key)) {
             continue;
         }
-        if (history.newest == NULL || record->run_token > history.newest->run_token) {
+        if (history.newest == nullptr || record->run_token > history.newest->run_token) {
             history.newest = record;
         }
         history.success = record->succeeded ? record : history.success;
@@ -268,14 +268,14 @@ static void draft_trim_runs(struct schedule_draft *draft, uint64_t token)
 {
     struct schedule_image *image = &draft->image;
     while (image->n_runs > LIMIT_RUNS_PER_SCHEDULE && image->n_runs - image->n_grants >= LIMIT_RUNS_PER_SCHEDULE) {
-        struct run_image *first = NULL;
+        struct run_image *first = nullptr;
         for (struct run_image *run = draft->runs; run < draft->runs + image->n_runs - 1; run++) {
-            if ((first == NULL || run->ended_ms < first->ended_ms) && run->token != token &&
+            if ((first == nullptr || run->ended_ms < first->ended_ms) && run->token != token &&
                 !schedule_image_has_grant(image, run->token)) {
                 first = run;
             }
         }
-        CHECK(first != NULL);
+        CHECK(first != nullptr);
         size_t after = image->n_runs - (size_t)(first - draft->runs) - 1;
         memmove(first, first + 1, after * sizeof *first);
         image->n_runs--;
@@ -334,7 +334,7 @@ const char *policy_field_out_of_range(const struct policy *policy)
     if (policy->expected_every_ms > LIMIT_NUMBER_MAX) {
         return "expected_every_ms";
     }
-    return policy->description.len > LIMIT_REASON_BYTES ? "description" : NULL;
+    return policy->description.len > LIMIT_REASON_BYTES ? "description" : nullptr;
 }
 
 static uint64_t count_group_bytes(struct slice group)

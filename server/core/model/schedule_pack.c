@@ -336,7 +336,7 @@ struct schedule *schedule_pack(struct schedule_draft *draft, uint32_t epoch, str
     size_t len = (size_t)(out.at - begin);
     CHECK(len <= room && len < 1u << SCHEDULE_LEN_BITS && image->id.len <= LIMIT_NAME_BYTES);
     struct schedule *schedule = malloc(offsetof(struct schedule, bytes) + len);
-    CHECK(schedule != NULL);
+    CHECK(schedule != nullptr);
     schedule->epoch = epoch;
     schedule->counted_bytes = counted_bytes;
     schedule->packed_len = len & ((1u << SCHEDULE_LEN_BITS) - 1);
@@ -565,8 +565,8 @@ static void unpack_image(struct packed *in, struct schedule_image *image)
 static void complete_grant(struct schedule_draft *draft, const struct run_image *run)
 {
     bool may_live = run->outcome == RUN_RUNNING || run->outcome == RUN_REVOKED;
-    struct grant_image *grant = may_live ? draft_find_grant(draft, run->token) : NULL;
-    if (grant != NULL) {
+    struct grant_image *grant = may_live ? draft_find_grant(draft, run->token) : nullptr;
+    if (grant != nullptr) {
         grant->granted_ms = run->granted_ms;
         grant->deadline_ms += run->granted_ms;
         grant->is_revoking = run->outcome == RUN_REVOKED;

@@ -31,7 +31,7 @@ const char *timetable_field_out_of_range(const struct timetable_definition *defi
     if (definition->max_attempts < 1 || definition->max_attempts > LIMIT_ATTEMPTS) {
         return "max_attempts";
     }
-    return definition->retry_delay_ms > LIMIT_WINDOW_MS ? "retry_delay_ms" : NULL;
+    return definition->retry_delay_ms > LIMIT_WINDOW_MS ? "retry_delay_ms" : nullptr;
 }
 
 const char *job_info_field_out_of_range(const struct job_info *info)
@@ -51,7 +51,7 @@ const char *job_info_field_out_of_range(const struct job_info *info)
     if (info->description.len > LIMIT_REASON_BYTES) {
         return "description";
     }
-    return info->source.len > LIMIT_NAME_BYTES ? "source" : NULL;
+    return info->source.len > LIMIT_NAME_BYTES ? "source" : nullptr;
 }
 
 bool timetable_has_marker(const struct timetable_definition *definition)
@@ -61,7 +61,7 @@ bool timetable_has_marker(const struct timetable_definition *definition)
 
 bool timetable_has_list(const struct timetable_definition *definition)
 {
-    return definition->cron.len > 0 && memchr(definition->cron.base, ';', definition->cron.len) != NULL;
+    return definition->cron.len > 0 && memchr(definition->cron.base, ';', definition->cron.len) != nullptr;
 }
 
 struct timetable_definition timetable_without_marker(const struct timetable_definition *definition)
@@ -129,7 +129,7 @@ bool timetable_has_other_times(const struct timetable_definition *a, const struc
 const char *declaration_status_name(enum declaration_status status)
 {
     static const char *const names[] = {"", "unchanged", "declared", "differs", "enforced", "capacity", "invalid"};
-    CHECK((size_t)status < sizeof names / sizeof names[0]);
+    CHECK((size_t)status < _Countof(names));
     return names[status];
 }
 

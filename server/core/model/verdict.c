@@ -72,7 +72,7 @@ static struct evidence collect_evidence(struct schedule_draft *draft, const stru
         found.has_later_success |= record->trigger == 0 && record->state == FIRING_SUCCEEDED;
         /* The instant's own record takes precedence over a range that covers it, whichever of the two comes first. */
         if (record->trigger == 0 && record->first_s <= instant_s &&
-            (!firing_is_range(record) || found.record == NULL)) {
+            (!firing_is_range(record) || found.record == nullptr)) {
             found.record = record;
         }
     }
@@ -81,7 +81,7 @@ static struct evidence collect_evidence(struct schedule_draft *draft, const stru
 
 static enum parent_verdict verdict_of_evidence(const struct evidence *found, bool is_excused)
 {
-    enum parent_verdict verdict = found->record != NULL ? verdict_of_record(found->record) : PARENT_PENDING;
+    enum parent_verdict verdict = found->record != nullptr ? verdict_of_record(found->record) : PARENT_PENDING;
     if (found->is_made_up || verdict == PARENT_SUCCEEDED) {
         return PARENT_SUCCEEDED;
     }
@@ -105,8 +105,8 @@ static bool firing_holds_lock(struct schedule_draft *draft, int64_t instant_s, u
         }
         const struct occurrence_key key = occurrence_key_of(occurrence, RULES_VERSION_PARENTS);
         size_t position = ledger_find(draft, &key);
-        const struct firing_image *record = position == LEDGER_NONE ? NULL : &draft->firings[position];
-        if (record != NULL && (record->trigger == 0 ? record->planned_s == instant_s
+        const struct firing_image *record = position == LEDGER_NONE ? nullptr : &draft->firings[position];
+        if (record != nullptr && (record->trigger == 0 ? record->planned_s == instant_s
                                                     : record->trigger == trigger ||
                                                           (instant_s != 0 && record->rerun_of_s == instant_s))) {
             return true;
@@ -131,13 +131,13 @@ static bool has_joined_since(const struct schedule_draft *draft, const struct ev
 static enum parent_verdict verdict_with_host_pause(const struct firing_image *record, const struct verdict_query *query,
                                                    enum parent_verdict verdict)
 {
-    if (!query->omits_paused_host || (record != NULL && (record->attempts > 0 || record->is_forced))) {
+    if (!query->omits_paused_host || (record != nullptr && (record->attempts > 0 || record->is_forced))) {
         return verdict;
     }
     if (query->has_host_pause) {
         return PARENT_DRAINED;
     }
-    if (record == NULL || !firing_is_host_paused(record)) {
+    if (record == nullptr || !firing_is_host_paused(record)) {
         return verdict;
     }
     return firing_is_to_come(record) ? PARENT_PENDING : PARENT_DRAINED; /* the pause has ended */
@@ -147,12 +147,12 @@ enum parent_verdict verdict_on_firing(struct schedule_draft *draft, const struct
 {
     const struct schedule_image *image = &draft->image;
     struct evidence found = collect_evidence(draft, query);
-    bool is_unrecorded = found.record == NULL && image->has_timetable && image->timetable.next_s > query->instant_s;
-    bool is_superseded = found.record != NULL && found.record->is_excused;
+    bool is_unrecorded = found.record == nullptr && image->has_timetable && image->timetable.next_s > query->instant_s;
+    bool is_superseded = found.record != nullptr && found.record->is_excused;
     found.is_made_up |= (is_unrecorded || is_superseded) && found.has_later_success;
     bool is_excused = query->is_excused || (is_unrecorded && has_joined_since(draft, &found, query->instant_s));
     enum parent_verdict verdict = verdict_of_evidence(&found, is_excused);
-    uint64_t trigger = found.record != NULL ? found.record->trigger : 0;
+    uint64_t trigger = found.record != nullptr ? found.record->trigger : 0;
     if (firing_holds_lock(draft, query->instant_s, trigger)) {
         return PARENT_PENDING;
     }

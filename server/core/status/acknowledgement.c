@@ -115,7 +115,7 @@ static void search_add_lock(void *arg, int64_t since_wall_ms, struct job_cause c
 static void search_add_absent_host(void *arg, struct slice host)
 {
     struct cause_search *search = arg;
-    if (drains_find(search->table, host) == NULL) {
+    if (drains_find(search->table, host) == nullptr) {
         causes_add(search->causes, "no_host", host, 0);
     }
 }
@@ -126,7 +126,7 @@ static void search_add_failure(void *arg, const struct firing_image *failure, co
 {
     struct cause_search *search = arg;
     if (failure->reason == search->reason ||
-        (run != NULL && run_counts(run) && run_has_occurrence(run, search->occurrence))) {
+        (run != nullptr && run_counts(run) && run_has_occurrence(run, search->occurrence))) {
         causes_add(search->causes, firing_reason_name(failure->reason), failure->holder, search->success_ms);
     }
 }
@@ -138,7 +138,7 @@ static void search_check_failure(void *arg, const struct firing_image *failure, 
 {
     struct cause_search *search = arg;
     const struct action_image *ack = &search->ack->image;
-    bool is_new = run != NULL ? run->ended_ms > ack->at_ms : failure->ended_wall_ms > ack->wall_ms;
+    bool is_new = run != nullptr ? run->ended_ms > ack->at_ms : failure->ended_wall_ms > ack->wall_ms;
     if (!is_new || (!firing_reason_is_failure(failure->reason) && failure->reason != search->reason)) {
         return;
     }
@@ -191,19 +191,19 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
         const struct run_image *run = schedule_image_find_run(image, problem->token);
         causes_add(causes, firing_reason_name(problem->reason), problem->holder, search.success_ms);
         search.reason = derivation->is_part ? FIRING_REASON_NONE : problem->reason;
-        search.occurrence = run != NULL ? run->occurrence : slice_of(NULL);
+        search.occurrence = run != nullptr ? run->occurrence : slice_of(nullptr);
     }
     if (causes->is_for_new_ack) {
         job_visit_failures(&derivation->table->draft, &own->history, search_add_failure, &search);
-    } else if (search.ack != NULL) {
+    } else if (search.ack != nullptr) {
         job_visit_failures(&derivation->table->draft, &own->history, search_check_failure, &search);
     }
     if (own->double_runs.kind != CAUSE_NONE) { /* neither a success nor a new host name ends the acknowledgement */
-        causes_add(causes, own->double_runs.kind == CAUSE_SIDES ? "timetable_outdated" : "runs_twice", slice_of(NULL),
+        causes_add(causes, own->double_runs.kind == CAUSE_SIDES ? "timetable_outdated" : "runs_twice", slice_of(nullptr),
                    0);
     }
     if (own->is_policy_overdue) {
-        causes_add(causes, "overdue", schedule_has_job(image) ? part_host(table) : slice_of(NULL), search.success_ms);
+        causes_add(causes, "overdue", schedule_has_job(image) ? part_host(table) : slice_of(nullptr), search.success_ms);
     }
 }
 
@@ -215,7 +215,7 @@ void summary_add_causes(struct job_summary *summary, struct derivation *derivati
     struct job_status own;
     unsigned flags = part_derive(derivation, &own);
     if (!schedule_has_job(image) && (summary->tally.flags & PART_PLANNED) == 0 && own.is_policy_overdue) {
-        causes_add(&summary->causes, "overdue", slice_of(NULL), summary->success_ms);
+        causes_add(&summary->causes, "overdue", slice_of(nullptr), summary->success_ms);
     }
     if (flags == 0) {
         return;
@@ -253,7 +253,7 @@ void status_job_causes(struct lock_table *table, const struct job_summary *summa
         (void)job_derive_own_state(&derivation, &own);
         causes_add_schedule(causes, &derivation, &own, status->state, true);
         if (status->overdue.since_wall_ms != 0) {
-            causes_add(causes, "overdue", slice_of(NULL), status->success_ms);
+            causes_add(causes, "overdue", slice_of(nullptr), status->success_ms);
         }
     }
     if (causes->n == 0 || status->state == JOB_NO_HOST) {
@@ -266,9 +266,9 @@ const struct action_image *job_find_ack(const struct derivation *derivation, con
                                         const struct job_status *status)
 {
     const struct table_action *stored =
-        summary->wants_causes && state_is_problem(status->state) ? acks_find(derivation->table, status->id) : NULL;
-    if (stored == NULL || derivation->now.now_ms >= ack_end_ms(derivation->table, &stored->image)) {
-        return NULL;
+        summary->wants_causes && state_is_problem(status->state) ? acks_find(derivation->table, status->id) : nullptr;
+    if (stored == nullptr || derivation->now.now_ms >= ack_end_ms(derivation->table, &stored->image)) {
+        return nullptr;
     }
     const struct action_image *ack = &stored->image;
     struct job_causes causes;
@@ -278,17 +278,17 @@ const struct action_image *job_find_ack(const struct derivation *derivation, con
     for (size_t i = 0; holds && i < causes.n; i++) {
         holds = hashes_contain(ack->causes, causes.hashes[i]);
     }
-    return holds ? ack : NULL;
+    return holds ? ack : nullptr;
 }
 
 struct slice status_next_acknowledged(const struct lock_table *table, struct slice after, struct status_time now)
 {
     struct ordered_cursor at =
         ordered_seek(&table->fleet.acks, &(struct action_image){.number = 1, .kind = ACTION_ACK, .subject = after});
-    for (const struct table_action *ack; (ack = actions_next(&at)) != NULL;) {
+    for (const struct table_action *ack; (ack = actions_next(&at)) != nullptr;) {
         if (now.now_ms < ack_end_ms(table, &ack->image)) {
             return ack->image.subject;
         }
     }
-    return slice_of(NULL);
+    return slice_of(nullptr);
 }

@@ -76,13 +76,13 @@ static struct job_firing firing_of_run(const struct run_image *run)
  * counts as later. The array of runs is in the order of their grants, so comparing addresses is enough. */
 static bool run_ended_after(const struct run_image *run, const struct run_image *other)
 {
-    return other == NULL || run->ended_ms > other->ended_ms || (run->ended_ms == other->ended_ms && run > other);
+    return other == nullptr || run->ended_ms > other->ended_ms || (run->ended_ms == other->ended_ms && run > other);
 }
 
 static struct job_history history_of_runs(const struct schedule_image *image)
 {
     struct job_history history = {.has_finished = image->has_success};
-    const struct run_image *last[VERDICT_PROBLEM + 1] = {NULL};
+    const struct run_image *last[VERDICT_PROBLEM + 1] = {nullptr};
     const struct run_image *end = image->runs + image->n_runs;
     for (const struct run_image *run = image->runs; run < end; run++) {
         enum verdict verdict = run_verdict(image, run);
@@ -90,20 +90,20 @@ static struct job_history history_of_runs(const struct schedule_image *image)
         history.has_finished = history.has_finished || (run->outcome != RUN_RUNNING && run_counts(run));
     }
     const struct run_image *problem = last[VERDICT_PROBLEM];
-    bool is_failing = problem != NULL && run_ended_after(problem, last[VERDICT_SUCCESS]);
+    bool is_failing = problem != nullptr && run_ended_after(problem, last[VERDICT_SUCCESS]);
     /* Find when the current series of problems, or of successes, began: at its first run after the last run with the
      * opposite verdict. */
     enum verdict current = is_failing ? VERDICT_PROBLEM : VERDICT_SUCCESS;
     const struct run_image *opposite = is_failing ? last[VERDICT_SUCCESS] : problem;
-    const struct run_image *first = NULL;
+    const struct run_image *first = nullptr;
     for (const struct run_image *run = image->runs; run < end; run++) {
         if (run_verdict(image, run) == current && run_ended_after(run, opposite)) {
             history.n_problems += is_failing ? 1 : 0;
-            first = first == NULL || run_ended_after(first, run) ? run : first;
+            first = first == nullptr || run_ended_after(first, run) ? run : first;
         }
     }
-    history.since_wall_ms = first == NULL ? 0 : first->ended_wall_ms;
-    if (problem != NULL) {
+    history.since_wall_ms = first == nullptr ? 0 : first->ended_wall_ms;
+    if (problem != nullptr) {
         history.problem = firing_of_run(problem);
         history.problem_wall_ms = problem->ended_wall_ms;
     }
@@ -162,25 +162,25 @@ static int64_t unstartable_wall_ms(struct derivation *derivation, const struct f
     const struct schedule_image *image = &derivation->table->draft.image;
     char name[FIRING_NAME_BYTES];
     const struct start_attempts attempts = {.image = image, .occurrence = firing_name(record, name)};
-    const struct run_image *first = NULL;
-    const struct run_image *reported = NULL;
+    const struct run_image *first = nullptr;
+    const struct run_image *reported = nullptr;
     for (const struct run_image *run = image->runs; run < image->runs + image->n_runs; run++) {
         if (record->reason == FIRING_REASON_COULD_NOT_START && run_was_abandoned_for(run, attempts.occurrence)) {
-            first = first == NULL ? run : first;
+            first = first == nullptr ? run : first;
             reported = run_could_not_start(run) ? run : reported;
         }
     }
     const struct job_starters starters = job_find_starters(derivation->table, image->id, host_has_tried, &attempts);
-    shown->record.holder = reported != NULL ? reported->holder : starters.unable.name;
-    shown->record.has_exit_code = reported != NULL && reported->report.has_exit_code;
-    shown->record.exit_code = reported != NULL ? reported->report.exit_code : 0;
-    shown->message = reported != NULL ? reported->report.message : starters.unable.cannot_start;
+    shown->record.holder = reported != nullptr ? reported->holder : starters.unable.name;
+    shown->record.has_exit_code = reported != nullptr && reported->report.has_exit_code;
+    shown->record.exit_code = reported != nullptr ? reported->report.exit_code : 0;
+    shown->message = reported != nullptr ? reported->report.message : starters.unable.cannot_start;
     if (slice_is_present(shown->record.holder) && !starters.has_candidate && other_declarers_have_tried(&attempts)) {
-        return reported != NULL ? reported->ended_wall_ms : record->planned_s * 1000;
+        return reported != nullptr ? reported->ended_wall_ms : record->planned_s * 1000;
     }
     const struct run_image *running = schedule_image_find_run(image, record->token);
-    uint64_t waited_until_ms = running != NULL ? running->granted_ms : derivation->now.now_ms;
-    return first != NULL && derivation_has_reached(derivation, waited_until_ms, first->ended_ms + STATUS_START_MS)
+    uint64_t waited_until_ms = running != nullptr ? running->granted_ms : derivation->now.now_ms;
+    return first != nullptr && derivation_has_reached(derivation, waited_until_ms, first->ended_ms + STATUS_START_MS)
                ? first->ended_wall_ms + STATUS_START_MS
                : 0;
 }
@@ -546,7 +546,7 @@ static void history_add_halt(struct job_history *history, struct schedule_draft 
     const struct halt_image *halt = &draft->image.rolling.halt;
     const struct run_image *run = schedule_image_find_run(&draft->image, halt->token);
     struct job_firing *problem = &history->problem;
-    *problem = run != NULL ? firing_of_run(run) : (struct job_firing){.is_run = true};
+    *problem = run != nullptr ? firing_of_run(run) : (struct job_firing){.is_run = true};
     for (size_t i = 0; problem->is_run && ledger_reach(draft, i); i++) {
         if (draft->firings[i].token == halt->token) {
             *problem = (struct job_firing){.view = firing_view_of(draft, &draft->firings[i])};
@@ -575,9 +575,9 @@ struct job_history job_derive_history(struct derivation *derivation)
     }
     const struct firing_image *record = &history.problem.view.record;
     const struct run_image *run = schedule_image_find_run(image, record->token);
-    history.problem.is_unreturned = record->reason == FIRING_REASON_UNVERIFIED && run != NULL && run_is_unreturned(run);
+    history.problem.is_unreturned = record->reason == FIRING_REASON_UNVERIFIED && run != nullptr && run_is_unreturned(run);
     history.problem.may_still_run =
-        run != NULL ? run_may_go_on(derivation->table, run) : job_may_still_run(derivation->table);
+        run != nullptr ? run_may_go_on(derivation->table, run) : job_may_still_run(derivation->table);
     history.problem.blocking_lock = firing_blocking_lock(&derivation->table->draft, record);
     lost_periods_annotate(&derivation->table->numbers, &history.problem.view);
     return history;

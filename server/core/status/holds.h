@@ -9,13 +9,13 @@
 static inline struct freeze_view schedule_find_pause(const struct lock_table *table, struct slice id)
 {
     const struct table_freeze *freeze = freezes_find_over(table, id);
-    return freeze != NULL ? freeze_view_of(table, freeze) : (struct freeze_view){0};
+    return freeze != nullptr ? freeze_view_of(table, freeze) : (struct freeze_view){0};
 }
 
 static inline struct freeze_view host_find_drain(const struct lock_table *table, struct slice host)
 {
-    const struct table_drain *drain = slice_is_present(host) ? drains_find(table, host) : NULL;
-    return drain != NULL ? drain_view_of(table, drain) : (struct freeze_view){0};
+    const struct table_drain *drain = slice_is_present(host) ? drains_find(table, host) : nullptr;
+    return drain != nullptr ? drain_view_of(table, drain) : (struct freeze_view){0};
 }
 
 /* If no undrained host that lists the job `id` is up or rebooting, returns a drained host that lists it, preferably one

@@ -64,14 +64,14 @@ static void describe_definition(const struct lock_table *table, struct job_statu
     if (job_has_left_agents(table, image)) {
         status->info.source = (struct slice){0};
     }
-    status->info.estimate_ms = job_estimate_ms(table, image->n_grants > 0 ? &image->grants[0] : NULL);
+    status->info.estimate_ms = job_estimate_ms(table, image->n_grants > 0 ? &image->grants[0] : nullptr);
 }
 
 static void add_holders(const struct schedule_image *image, struct job_status *status)
 {
     for (size_t i = 0; i < image->n_grants && status->n_holders < LIMIT_SLOTS; i++) {
         const struct run_image *run = job_started_run(image, &image->grants[i]);
-        if (run != NULL) {
+        if (run != nullptr) {
             status->holders[status->n_holders++] =
                 (struct job_holder){run->holder,           run->occurrence,        run->token,
                                     run->acquired_wall_ms, image->grants[i].phase, image->grants[i].phase_wall_ms};
@@ -131,7 +131,7 @@ static bool last_run_lacks_result(const struct schedule_image *image)
 static bool describe_schedule(struct derivation *derivation, struct job_status *status)
 {
     const struct schedule_image *image = &derivation->table->draft.image;
-    if (table_open_draft(derivation->table, status->id) == NULL || !job_derive_state(derivation, status)) {
+    if (table_open_draft(derivation->table, status->id) == nullptr || !job_derive_state(derivation, status)) {
         return false;
     }
     describe_definition(derivation->table, status);
@@ -139,7 +139,7 @@ static bool describe_schedule(struct derivation *derivation, struct job_status *
     if (status->n_conflicts == 0) { /* otherwise the timetable in force decides which hosts differ, not the majority */
         job_find_differing(derivation->table, status->id, &status->notes);
     }
-    bool is_drained = schedule_has_job(image) && drains_find(derivation->table, part_host(derivation->table)) != NULL;
+    bool is_drained = schedule_has_job(image) && drains_find(derivation->table, part_host(derivation->table)) != nullptr;
     if (is_drained || overdue_derive(derivation, &status->overdue) != PART_OVERDUE) {
         status->overdue = (struct overdue){0};
     }
@@ -213,7 +213,7 @@ static bool describe_rolling(struct derivation *derivation, const struct job_sum
 static enum agent_state agent_state_of(const struct lock_table *table, struct slice id, struct slice host)
 {
     const struct agent_image *agent = job_deciding_agent(table, host, id);
-    return agent == NULL || host_is_rebooting(table, host) ? AGENT_UP : agent->state;
+    return agent == nullptr || host_is_rebooting(table, host) ? AGENT_UP : agent->state;
 }
 
 static void describe_halt(struct derivation *derivation, const struct permit *permit, struct job_status *status)
@@ -222,7 +222,7 @@ static void describe_halt(struct derivation *derivation, const struct permit *pe
     const struct slice job = schedule_job(&table->draft.image);
     struct constraints in_force = status->constraints;
     in_force.group = status->group;
-    const struct job_halt halt = job_find_halt(table, job, &in_force, slice_of(NULL));
+    const struct job_halt halt = job_find_halt(table, job, &in_force, slice_of(nullptr));
     status->is_halted = job_is_halted(table, job);
     status->has_host_failed = !slice_equal(status->id, job) && table->draft.image.rolling.halt.token != 0;
     status->halt = (struct halt_status){0};
@@ -268,7 +268,7 @@ static struct retry_facts find_retry(struct derivation *derivation, const struct
 {
     const struct job_cause *cause = &status->cause;
     if (!summary->is_rolling || !slice_is_present(cause->holder)) {
-        return retry_find_facts(derivation, status->id, status->is_participant ? cause->holder : slice_of(NULL));
+        return retry_find_facts(derivation, status->id, status->is_participant ? cause->holder : slice_of(nullptr));
     }
     const struct name_copy *id = cause->kind == CAUSE_OVERDUE ? &overdue_hosts_of(summary)->id : &summary->worst;
     return retry_find_facts(derivation, name_copy_get(id), cause->holder);
@@ -328,7 +328,7 @@ static void describe_overdue(const struct lock_table *table, const struct job_su
         status->cause.n_others = hosts->n - 1;
         status->is_caused_by_plain = slice_equal(name_copy_get(&hosts->id), status->id);
         status->freeze =
-            freeze != NULL && !slice_is_present(status->freeze.scope) ? freeze_view_of(table, freeze) : status->freeze;
+            freeze != nullptr && !slice_is_present(status->freeze.scope) ? freeze_view_of(table, freeze) : status->freeze;
     }
 }
 
@@ -361,7 +361,7 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
         return false;
     }
     const struct table_freeze *freeze = freezes_find_over(table, status->id);
-    if (freeze == NULL && status->state == JOB_PAUSED) {
+    if (freeze == nullptr && status->state == JOB_PAUSED) {
         freeze = freezes_find_over(table, name_copy_get(&summary->worst));
     }
     status->is_participant = !summary->is_rolling && schedule_has_job(&table->draft.image);
@@ -373,9 +373,9 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
     }
     describe_halt(&derivation, summary->permit, status);
     describe_cause(table, summary, status);
-    status->freeze = freeze != NULL ? freeze_view_of(table, freeze) : (struct freeze_view){0};
+    status->freeze = freeze != nullptr ? freeze_view_of(table, freeze) : (struct freeze_view){0};
     unsigned flags = summary->is_rolling ? summary->tally.flags : unknown_flag(status);
-    if (freeze != NULL && pause_hides_state(status->state, flags)) {
+    if (freeze != nullptr && pause_hides_state(status->state, flags)) {
         status->state = JOB_PAUSED;
         status->since_wall_ms = status->freeze.created_wall_ms;
         status->cause = (struct job_cause){.kind = CAUSE_FROZEN};
@@ -407,7 +407,7 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
 
 bool status_is_restored(const struct lock_table *table)
 {
-    return freezes_find_of_restore(table) != NULL;
+    return freezes_find_of_restore(table) != nullptr;
 }
 
 bool freeze_is_of_restore(const struct freeze_view *freeze)

@@ -14,12 +14,12 @@ struct job_agents {
 /* Returns the next agent that lists the job, or NULL after the last. */
 static const struct table_agent *job_agents_next(struct job_agents *at)
 {
-    at->link = at->link == NULL ? NULL : at->link->next;
-    if (at->link == NULL) {
+    at->link = at->link == nullptr ? nullptr : at->link->next;
+    if (at->link == nullptr) {
         const struct job_list *list = job_lists_next(&at->lists);
-        at->link = list == NULL ? NULL : list->agents.first;
+        at->link = list == nullptr ? nullptr : list->agents.first;
     }
-    return at->link == NULL ? NULL : OWNER_OF(at->link, struct table_agent, link);
+    return at->link == nullptr ? nullptr : OWNER_OF(at->link, struct table_agent, link);
 }
 
 static struct slice cannot_start_message(const struct agent_image *agent, struct slice id)
@@ -30,7 +30,7 @@ static struct slice cannot_start_message(const struct agent_image *agent, struct
             return message;
         }
     }
-    return slice_of(NULL);
+    return slice_of(nullptr);
 }
 
 static struct job_host job_host_of(const struct lock_table *table, const struct agent_image *agent, struct slice id)
@@ -38,14 +38,14 @@ static struct job_host job_host_of(const struct lock_table *table, const struct 
     return (struct job_host){.name = agent->host,
                              .state = agent->state,
                              .has_agent = true,
-                             .is_drained = drains_find(table, agent->host) != NULL,
+                             .is_drained = drains_find(table, agent->host) != nullptr,
                              .is_rebooting = host_is_rebooting(table, agent->host),
                              .cannot_start = cannot_start_message(agent, id)};
 }
 
 const struct agent_image *agent_deciding(const struct agent_image *a, const struct agent_image *b)
 {
-    if (a == NULL) {
+    if (a == nullptr) {
         return b;
     }
     if ((a->state == AGENT_UP) != (b->state == AGENT_UP)) {
@@ -62,9 +62,9 @@ const struct agent_image *agent_deciding(const struct agent_image *a, const stru
 
 const struct agent_image *job_deciding_agent(const struct lock_table *table, struct slice host, struct slice id)
 {
-    const struct agent_image *deciding = NULL;
+    const struct agent_image *deciding = nullptr;
     struct ordered_cursor at = agents_seek(table, host);
-    for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != NULL;) {
+    for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != nullptr;) {
         if (job_list_has(agent->list, id)) {
             deciding = agent_deciding(deciding, &agent->image);
         }
@@ -75,23 +75,23 @@ const struct agent_image *job_deciding_agent(const struct lock_table *table, str
 int64_t job_holder_down_wall_ms(const struct lock_table *table, struct slice id, struct slice holder)
 {
     const struct agent_image *agent = job_deciding_agent(table, holder, id);
-    bool is_down = agent != NULL && agent->state == AGENT_DOWN;
-    return is_down && !host_is_rebooting(table, holder) && drains_find(table, holder) == NULL ? agent->since_wall_ms
+    bool is_down = agent != nullptr && agent->state == AGENT_DOWN;
+    return is_down && !host_is_rebooting(table, holder) && drains_find(table, holder) == nullptr ? agent->since_wall_ms
                                                                                               : 0;
 }
 
 const struct agent_image *participant_absent_agent(const struct lock_table *table, struct slice id)
 {
     const struct pool_entry *participant = pools_find(table, id);
-    return participant != NULL && participant->is_absent ? job_deciding_agent(table, participant->host, id) : NULL;
+    return participant != nullptr && participant->is_absent ? job_deciding_agent(table, participant->host, id) : nullptr;
 }
 
 /* Whether an undrained host that lists the job is rebooting. */
 bool job_awaits_reboot(const struct lock_table *table, struct slice id)
 {
     struct job_agents at = {.lists = job_lists_seek(table, id)};
-    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != NULL;) {
-        if (host_is_rebooting(table, agent->image.host) && drains_find(table, agent->image.host) == NULL) {
+    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != nullptr;) {
+        if (host_is_rebooting(table, agent->image.host) && drains_find(table, agent->image.host) == nullptr) {
             return true;
         }
     }
@@ -102,10 +102,10 @@ struct slice job_find_drained_host(const struct lock_table *table, struct slice 
 {
     struct job_host drained = {0};
     struct job_agents at = {.lists = job_lists_seek(table, id)};
-    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != NULL;) {
+    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != nullptr;) {
         const struct job_host host = job_host_of(table, &agent->image, id);
         if (!host.is_drained && (host.state == AGENT_UP || host.is_rebooting)) {
-            return slice_of(NULL);
+            return slice_of(nullptr);
         }
         if (host.is_drained && (!drained.is_drained || drained.state != AGENT_UP)) {
             drained = host;
@@ -119,13 +119,13 @@ struct job_starters job_find_starters(const struct lock_table *table, struct sli
 {
     struct job_starters starters = {0};
     struct job_agents at = {.lists = job_lists_seek(table, id)};
-    for (const struct table_agent *agent; !starters.has_candidate && (agent = job_agents_next(&at)) != NULL;) {
+    for (const struct table_agent *agent; !starters.has_candidate && (agent = job_agents_next(&at)) != nullptr;) {
         const struct job_host host = job_host_of(table, &agent->image, id);
         if ((host.state != AGENT_UP && !host.is_rebooting) || host.is_drained) {
             continue;
         }
         if (!slice_is_present(host.cannot_start)) {
-            starters.has_candidate = has_tried == NULL || !has_tried(arg, host.name);
+            starters.has_candidate = has_tried == nullptr || !has_tried(arg, host.name);
         } else if (!slice_is_present(starters.unable.name) || slice_compare(host.name, starters.unable.name) < 0) {
             starters.unable = host;
         }
@@ -135,8 +135,8 @@ struct job_starters job_find_starters(const struct lock_table *table, struct sli
 
 struct slice job_unable_host(const struct lock_table *table, struct slice id)
 {
-    const struct job_starters starters = job_find_starters(table, id, NULL, NULL);
-    return starters.has_candidate ? slice_of(NULL) : starters.unable.name;
+    const struct job_starters starters = job_find_starters(table, id, nullptr, nullptr);
+    return starters.has_candidate ? slice_of(nullptr) : starters.unable.name;
 }
 
 /* Returns the hash of the job's definition in `list`, or 0 if the list has none. The list stores the hash as four
@@ -150,7 +150,7 @@ static uint32_t definition_in(const struct job_list *list, struct slice id)
 uint32_t job_definition_on(const struct lock_table *table, struct slice id, struct slice host)
 {
     const struct agent_image *agent = job_deciding_agent(table, host, id);
-    return agent != NULL && agent->state == AGENT_UP ? definition_in(job_lists_find(table, agent->jobs_hash), id) : 0;
+    return agent != nullptr && agent->state == AGENT_UP ? definition_in(job_lists_find(table, agent->jobs_hash), id) : 0;
 }
 
 /* Returns the hash of the majority's definition of the job, or 0 if the agents that are up don't disagree. It uses the
@@ -162,7 +162,7 @@ static uint32_t disputed_definition(const struct lock_table *table, struct slice
     size_t lead = 0;
     bool is_disputed = false;
     struct listing_cursor at = job_lists_seek(table, id);
-    for (const struct job_list *list; (list = job_lists_next(&at)) != NULL;) {
+    for (const struct job_list *list; (list = job_lists_next(&at)) != nullptr;) {
         uint32_t own = list->n_up > 0 ? definition_in(list, id) : 0;
         if (own != 0 && (own == leading || leading == 0)) {
             leading = own;
@@ -186,7 +186,7 @@ void job_find_differing(const struct lock_table *table, struct slice id, struct 
         return;
     }
     struct job_agents at = {.lists = job_lists_seek(table, id)};
-    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != NULL;) {
+    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != nullptr;) {
         uint32_t own = agent->image.state == AGENT_UP ? definition_in(agent->list, id) : 0;
         if (own != 0 && own != typical) {
             notes_name_differing(notes, agent->image.host);
@@ -202,7 +202,7 @@ void job_visit_hosts(const struct lock_table *table, struct slice id, void (*vis
                      void *arg)
 {
     struct job_agents at = {.lists = job_lists_seek(table, id)};
-    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != NULL;) {
+    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != nullptr;) {
         visit(arg, agent->image.host);
     }
 }
@@ -210,14 +210,14 @@ void job_visit_hosts(const struct lock_table *table, struct slice id, void (*vis
 bool job_is_listed(const struct lock_table *table, struct slice id)
 {
     struct listing_cursor at = job_lists_seek(table, id);
-    return job_lists_next(&at) != NULL;
+    return job_lists_next(&at) != nullptr;
 }
 
 struct job_host job_host_named(const struct lock_table *table, struct slice id, struct slice host)
 {
     const struct agent_image *agent = job_deciding_agent(table, host, id);
-    return agent != NULL ? job_host_of(table, agent, id)
-                         : (struct job_host){.name = host, .is_drained = drains_find(table, host) != NULL};
+    return agent != nullptr ? job_host_of(table, agent, id)
+                         : (struct job_host){.name = host, .is_drained = drains_find(table, host) != nullptr};
 }
 
 size_t job_list_hosts(const struct lock_table *table, struct slice id, struct job_host hosts[STATUS_DETAILS])
@@ -225,7 +225,7 @@ size_t job_list_hosts(const struct lock_table *table, struct slice id, struct jo
     struct slice names[STATUS_DETAILS + 1];
     size_t n = 0;
     struct job_agents at = {.lists = job_lists_seek(table, id)};
-    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != NULL;) {
+    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != nullptr;) {
         size_t place = n;
         while (place > 0 && slice_compare(agent->image.host, names[place - 1]) < 0) {
             place--;

@@ -52,7 +52,7 @@ struct late_retry firing_find_late_retry(struct derivation *derivation, const st
         if (!run_counts(run) || run->is_unconfirmed || !run_has_occurrence(run, occurrence)) {
             continue;
         }
-        if (late.since_wall_ms == 0 && late.last_failure != NULL) {
+        if (late.since_wall_ms == 0 && late.last_failure != nullptr) {
             late.since_wall_ms = missed_deadline_wall_ms(derivation, late.last_failure, run);
         }
         if (run->outcome != RUN_RUNNING) {

@@ -17,11 +17,11 @@ void notes_name_differing(struct job_notes *notes, struct slice host)
 
 static void note_slow_run(const struct schedule_image *image, const struct job_history *history, struct slow_run *slow)
 {
-    const struct run_image *last = NULL;
+    const struct run_image *last = nullptr;
     for (const struct run_image *run = image->runs; run < image->runs + image->n_runs; run++) {
         last = run_is_timed_success(run) ? run : last;
     }
-    uint64_t duration_ms = last == NULL || last->outlived_ms != 0 ? 0 : run_duration_ms(last);
+    uint64_t duration_ms = last == nullptr || last->outlived_ms != 0 ? 0 : run_duration_ms(last);
     if (duration_ms <= STATUS_OVERRUN_MS || duration_ms <= slow->duration_ms) {
         return;
     }

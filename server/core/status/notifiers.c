@@ -80,8 +80,8 @@ bool status_visit_notifiers(struct lock_table *table, struct slice prefix, struc
                             void (*visit)(void *arg, const struct notifier_fault *fault), void *arg)
 {
     struct table_cursor at = {.table = table};
-    const struct table_handle *handle = table_seek_after(&table->index.notifiers, prefix, slice_of(NULL), &at);
-    for (size_t n = 0; handle != NULL && slice_begins(schedule_id(table_schedule(table, handle)), prefix); n++) {
+    const struct table_handle *handle = table_seek_after(&table->index.notifiers, prefix, slice_of(nullptr), &at);
+    for (size_t n = 0; handle != nullptr && slice_begins(schedule_id(table_schedule(table, handle)), prefix); n++) {
         struct notifier_fault fault;
         if (n == LIMIT_LIST) {
             return false;

@@ -12,7 +12,7 @@ static bool run_outlasts_firing(const struct schedule_image *image, const struct
 {
     for (const struct grant_image *grant = image->grants; grant < image->grants + image->n_grants; grant++) {
         const struct run_image *run = job_started_run(image, grant);
-        if (run != NULL && run->acquired_wall_ms < record->planned_s * 1000) {
+        if (run != nullptr && run->acquired_wall_ms < record->planned_s * 1000) {
             return true;
         }
     }

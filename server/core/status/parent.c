@@ -14,7 +14,7 @@ static int64_t newest_round_s(const struct lock_table *table, struct slice job)
 {
     const struct pool progress = pool_of(POOL_PROGRESS, job);
     int64_t instant_s = 0;
-    for (const struct pool_mark *mark = pool_first(table, progress, 0); mark != NULL;
+    for (const struct pool_mark *mark = pool_first(table, progress, 0); mark != nullptr;
          mark = pool_first(table, progress, pool_progress(instant_s + 1, PARENT_PENDING))) {
         instant_s = (int64_t)(mark->value / PARENT_VERDICTS);
     }
@@ -28,7 +28,7 @@ static bool round_is_followed_by_rerun(struct lock_table *table, struct slice jo
     struct schedule_draft *draft = &table->other;
     struct pool_cursor at = pool_seek(table, pool_of(POOL_UNDRAINED, job), 0);
     const struct pool_mark *mark;
-    for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
+    for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != nullptr; n++) {
         schedule_unpack(table_schedule_at(table, mark->entry->slot), draft);
         for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s >= instant_s; i++) {
             const struct firing_image *record = &draft->firings[i];
@@ -44,11 +44,11 @@ static bool job_holds_lock(struct lock_table *table, struct slice job)
 {
     const struct table_handle *plain = table_find(table, job);
     size_t n_plain_grants = 0;
-    if (plain != NULL) {
+    if (plain != nullptr) {
         schedule_unpack(table_schedule(table, plain), &table->other);
         n_plain_grants = table->other.image.n_grants;
     }
-    return n_plain_grants > 0 || pool_first(table, pool_of(POOL_GRANT, job), 0) != NULL;
+    return n_plain_grants > 0 || pool_first(table, pool_of(POOL_GRANT, job), 0) != nullptr;
 }
 
 /* Finds out whether `job` is waiting to run. For a rolling job, the result is that of the first undrained host that is
@@ -63,7 +63,7 @@ static struct pending_run job_find_pending_run(struct lock_table *table, struct 
     struct pending_run pending = {0};
     struct pool_cursor at = pool_seek(table, pool_of(POOL_UNDRAINED, job), 0);
     const struct pool_mark *mark;
-    for (size_t n = 0; !pending.is_waiting && n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
+    for (size_t n = 0; !pending.is_waiting && n < STEP_SCHEDULES && (mark = pool_next(&at)) != nullptr; n++) {
         pending = schedule_find_pending_run(&derivation, mark->entry->id);
     }
     return pending;
@@ -72,7 +72,7 @@ static struct pending_run job_find_pending_run(struct lock_table *table, struct 
 /* Whether a child goes on without this participant, provided that another one succeeds. */
 static bool participant_is_left_out(struct lock_table *table, const struct pool_entry *participant)
 {
-    if (!freezes_pause_host(table, participant->id, participant->job, NULL)) {
+    if (!freezes_pause_host(table, participant->id, participant->job, nullptr)) {
         return false;
     }
     schedule_unpack(table_schedule_at(table, participant->slot), &table->other);
@@ -83,21 +83,21 @@ static bool participant_is_left_out(struct lock_table *table, const struct pool_
  * the job needs a new round, and so all of its undrained hosts that are not left out. */
 static const struct pool_entry *job_find_paused_participant(struct lock_table *table, const struct blocking_parent *job)
 {
-    const struct pool_entry *left_out = NULL;
+    const struct pool_entry *left_out = nullptr;
     bool has_other_host = false;
     struct pool_cursor at = pool_seek(table, (struct pool){POOL_PROGRESS, job->id, .key = 1}, 0);
     const struct pool_mark *mark;
-    for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
+    for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != nullptr; n++) {
         bool is_done = job->has_round && mark->value % PARENT_VERDICTS >= PARENT_SUCCEEDED;
-        if (is_done || mark->entry->is_drained || freezes_find_over(table, mark->entry->id) == NULL) {
+        if (is_done || mark->entry->is_drained || freezes_find_over(table, mark->entry->id) == nullptr) {
             has_other_host |= !mark->entry->is_drained;
         } else if (!participant_is_left_out(table, mark->entry)) {
             return mark->entry;
-        } else if (left_out == NULL) {
+        } else if (left_out == nullptr) {
             left_out = mark->entry;
         }
     }
-    return has_other_host ? NULL : left_out;
+    return has_other_host ? nullptr : left_out;
 }
 
 /* Sets `job->hold` and `job->held_host`. A hold on a single host is ignored while the job is running. */
@@ -107,13 +107,13 @@ static void parent_find_hold(struct lock_table *table, struct blocking_parent *j
     if (job->pending.is_running) {
         return;
     }
-    job->held_host = job->is_rolling ? slice_of(NULL) : job_find_drained_host(table, job->id);
+    job->held_host = job->is_rolling ? slice_of(nullptr) : job_find_drained_host(table, job->id);
     if (slice_is_present(job->held_host)) {
         job->hold = host_find_drain(table, job->held_host);
         return;
     }
-    const struct pool_entry *paused = freeze_is_in_force(&job->hold) ? NULL : job_find_paused_participant(table, job);
-    if (paused != NULL) {
+    const struct pool_entry *paused = freeze_is_in_force(&job->hold) ? nullptr : job_find_paused_participant(table, job);
+    if (paused != nullptr) {
         job->hold = schedule_find_pause(table, paused->id);
         job->held_host = paused->host;
     }
@@ -140,7 +140,7 @@ static struct blocking_parent parent_describe(struct lock_table *table, const st
     job.has_problem = job_has_problem(table, id, search->now);
     job.has_round = job.is_rolling && newest_round_s(table, id) == need.instant_s &&
                     !round_is_followed_by_rerun(table, id, need.instant_s);
-    job.may_still_run = table_open_draft(table, id) != NULL && job_may_still_run(table);
+    job.may_still_run = table_open_draft(table, id) != nullptr && job_may_still_run(table);
     job.pending = job_find_pending_run(table, id, job.is_rolling, search->now);
     job.pending.is_running = job_holds_lock(table, id);
     job.seen_token = job_find_seen_token(table, id);

@@ -10,11 +10,11 @@ static const enum pool_kind rolling_pools[] = {POOL_PARTICIPANT, POOL_HALT};
 struct slice job_next_rolling(const struct lock_table *table, struct slice prefix, struct slice last)
 {
     bool has_begun = slice_compare(last, prefix) >= 0;
-    struct slice next = slice_of(NULL);
-    for (size_t i = 0; !pools_are_empty(table) && i < sizeof rolling_pools / sizeof rolling_pools[0]; i++) {
+    struct slice next = slice_of(nullptr);
+    for (size_t i = 0; !pools_are_empty(table) && i < _Countof(rolling_pools); i++) {
         const struct pool_mark *mark =
             pools_first_from(table, pool_of(rolling_pools[i], has_begun ? last : prefix), has_begun);
-        if (mark != NULL && (!slice_is_present(next) || slice_compare(mark->pool.name, next) < 0)) {
+        if (mark != nullptr && (!slice_is_present(next) || slice_compare(mark->pool.name, next) < 0)) {
             next = mark->pool.name;
         }
     }
@@ -23,7 +23,7 @@ struct slice job_next_rolling(const struct lock_table *table, struct slice prefi
 
 bool job_is_rolling(const struct lock_table *table, struct slice id)
 {
-    return slice_equal(job_next_rolling(table, id, slice_of(NULL)), id);
+    return slice_equal(job_next_rolling(table, id, slice_of(nullptr)), id);
 }
 
 /* Returns the first schedule in `set` whose id sorts at or after `prefix`, and after `last`, or NULL. The caller must
@@ -34,7 +34,7 @@ const struct table_handle *table_seek_after(const struct ordered *set, struct sl
     const struct slice from = slice_compare(last, prefix) > 0 ? last : prefix;
     at->at = ordered_seek(set, &from);
     const struct table_handle *handle = table_next(at);
-    return handle != NULL && slice_equal(schedule_id(table_schedule(at->table, handle)), last) ? table_next(at)
+    return handle != nullptr && slice_equal(schedule_id(table_schedule(at->table, handle)), last) ? table_next(at)
                                                                                                : handle;
 }
 
@@ -48,7 +48,7 @@ static void walk_through(struct participant_walk *walk, const struct ordered *se
     const struct slice prefix = {.base = bytes, .len = walk->job.len + 1};
     struct table_cursor at = {.table = table};
     const struct table_handle *handle = table_seek_after(set, prefix, name_copy_get(&walk->last), &at);
-    for (; handle != NULL && slice_begins(schedule_id(table_schedule(table, handle)), prefix);
+    for (; handle != nullptr && slice_begins(schedule_id(table_schedule(table, handle)), prefix);
          handle = table_next(&at)) {
         visit(arg, derivation, handle->slot);
         if (--most == 0) {
@@ -58,7 +58,7 @@ static void walk_through(struct participant_walk *walk, const struct ordered *se
     }
     walk->is_done = true;
     handle = table_find(table, name_copy_get(&walk->job));
-    if (handle != NULL) {
+    if (handle != nullptr) {
         visit(arg, derivation, handle->slot);
     }
 }

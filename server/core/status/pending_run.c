@@ -21,7 +21,7 @@ static bool firing_is_expected(struct derivation *derivation, const struct firin
     }
     /* If a retry is late, the hosts may have given it up. It is still expected if an absent host explains the delay. */
     return firing_find_late_retry(derivation, record).since_wall_ms == 0 ||
-           participant_absent_agent(table, table->draft.image.id) != NULL;
+           participant_absent_agent(table, table->draft.image.id) != nullptr;
 }
 
 static struct pending_run draft_find_pending_run(struct derivation *derivation)
@@ -61,7 +61,7 @@ struct pending_run schedule_find_pending_run(struct derivation *derivation, stru
 {
     struct lock_table *table = derivation->table;
     const struct table_handle *handle = table_find(table, id);
-    if (handle == NULL) {
+    if (handle == nullptr) {
         return (struct pending_run){0};
     }
     table_reopen_draft(table, handle);

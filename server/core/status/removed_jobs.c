@@ -7,7 +7,7 @@ void status_visit_removals(const struct lock_table *table, int64_t wall_ms,
 {
     const struct removal_image first = {.job = slice_of(""), .wall_ms = wall_ms - STATUS_REMOVAL_MS};
     struct ordered_cursor at = ordered_seek(&table->fleet.removals, &first);
-    for (const struct table_removal *removal; (removal = removals_next(&at)) != NULL;) {
+    for (const struct table_removal *removal; (removal = removals_next(&at)) != nullptr;) {
         visit(arg, &removal->image);
     }
 }

@@ -41,7 +41,7 @@ static void row_fill(struct report_row *row, struct lock_table *table, const str
     *row = (struct report_row){.job = participant->job,
                                .host = job_host_named(table, participant->id, participant->host),
                                .has_vanished = participant->rolling.has_vanished,
-                               .is_paused = freezes_find_over(table, participant->id) != NULL,
+                               .is_paused = freezes_find_over(table, participant->id) != nullptr,
                                .halts_job = participant_halts_job(table, participant),
                                .stage = rolling_stage(&participant->rolling),
                                .rank = pool_rank(&table->draft.image, 0),
@@ -83,7 +83,7 @@ static bool entry_has_row(const struct lock_table *table, const struct pool_entr
 bool report_reader_step(struct lock_table *table, struct report_reader *reader, struct report_row *row)
 {
     const struct pool_entry *entry = reader_next(table, reader);
-    if (entry == NULL) {
+    if (entry == nullptr) {
         reader->is_done = true;
         return false;
     }

@@ -22,7 +22,7 @@ static bool host_has_unfinished_turn(struct lock_table *table, struct slice host
 {
     struct pool_cursor at = pool_seek(table, pool_of(POOL_HOST, host), 0);
     const struct pool_mark *mark;
-    for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
+    for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != nullptr; n++) {
         schedule_unpack(table_schedule_at(table, mark->entry->slot), &table->other);
         if (last_turn_is_unfinished(&table->other.image)) {
             return true;
@@ -95,12 +95,12 @@ static struct slice job_absent_host_before(const struct lock_table *table, struc
 {
     struct pool_cursor at = pool_seek(table, pool_of(POOL_FAULT, job), 0);
     const struct pool_mark *mark;
-    for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL && mark->value < stage; n++) {
+    for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != nullptr && mark->value < stage; n++) {
         if (mark->entry->is_absent) {
             return mark->entry->host;
         }
     }
-    return slice_of(NULL);
+    return slice_of(nullptr);
 }
 
 /* Collects the facts about the schedule `id`. In a rolling job, `name` is the host that the facts are about, and
@@ -110,7 +110,7 @@ struct retry_facts retry_find_facts(struct derivation *derivation, struct slice 
     struct lock_table *table = derivation->table;
     struct retry_facts facts = {.host = name};
     const struct table_handle *handle = table_find(table, id);
-    if (handle == NULL) {
+    if (handle == nullptr) {
         return facts;
     }
     const struct schedule_image *image = &table->draft.image;
@@ -122,7 +122,7 @@ struct retry_facts retry_find_facts(struct derivation *derivation, struct slice 
     facts.job = schedule_job(image);
     if (!slice_is_present(name)) {
         /* A drain lets a run finish, so it is no obstacle while the job is running. */
-        facts.host = image->n_grants == 0 ? job_find_drained_host(table, id) : slice_of(NULL);
+        facts.host = image->n_grants == 0 ? job_find_drained_host(table, id) : slice_of(nullptr);
         facts.drain = host_find_drain(table, facts.host);
         return facts;
     }

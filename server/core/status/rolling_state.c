@@ -21,7 +21,7 @@ static struct slice plain_declarer(const struct schedule_image *image)
             return declarer->name;
         }
     }
-    return slice_of(NULL);
+    return slice_of(nullptr);
 }
 
 /* Returns the host of the part in the draft. Plain JOB may have several hosts, and the result is then one of them, or
@@ -109,8 +109,8 @@ static enum precedence part_precedence(const struct lock_table *table, const str
     if ((part->flags & PART_BLOCKS) != 0) {
         return PRECEDENCE_COUNTED;
     }
-    bool is_drained = drains_find(table, part->host) != NULL;
-    bool is_paused = table->freezes.by_scope.count > 0 && freezes_find_over(table, part->id) != NULL;
+    bool is_drained = drains_find(table, part->host) != nullptr;
+    bool is_paused = table->freezes.by_scope.count > 0 && freezes_find_over(table, part->id) != nullptr;
     if (is_paused && (is_drained || pause_hides_state(part->state, part->flags))) {
         return PRECEDENCE_PAUSED;
     }
@@ -129,7 +129,7 @@ enum precedence tally_add(struct part_tally *tally, const struct lock_table *tab
         tally->precedence = precedence;
         tally->state = state;
     }
-    bool is_excused = (part->flags & PART_ANY_OVERDUE) != 0 && drains_find(table, part->host) != NULL;
+    bool is_excused = (part->flags & PART_ANY_OVERDUE) != 0 && drains_find(table, part->host) != nullptr;
     tally->flags |= is_excused ? part->flags & ~PART_ANY_OVERDUE : part->flags;
     return precedence;
 }

@@ -64,7 +64,7 @@ static bool problem_replace(struct part_problem *kept, const struct job_status *
     struct job_firing *problem = &kept->history.problem;
     kept->rank = rank;
     kept->history = part->history;
-    problem->view.schedule_id = slice_of(NULL);
+    problem->view.schedule_id = slice_of(nullptr);
     problem->view.record.holder = text_keep(kept->holder, record->holder);
     problem->view.message = text_keep(kept->message, problem->view.message);
     problem->view.cause.halting_host = text_keep(kept->halting_host, problem->view.cause.halting_host);
@@ -172,7 +172,7 @@ static void summary_add_part(struct job_summary *summary, struct lock_table *tab
     const struct part part = {image->id, part_host(table), status->state, flags};
     enum precedence precedence = tally_add(&summary->tally, table, &part);
     summary_add_cause(summary, status, part_severity(precedence, status->state), image);
-    if ((flags & PART_ANY_OVERDUE) != 0 && drains_find(table, part.host) == NULL) {
+    if ((flags & PART_ANY_OVERDUE) != 0 && drains_find(table, part.host) == nullptr) {
         overdue_hosts_add((flags & PART_OVERDUE) != 0 ? &summary->overdue : &summary->overdue_skipping, &part,
                           &status->overdue);
         uint64_t seen_token = schedule_find_seen_token(&table->draft);
@@ -261,7 +261,7 @@ static bool participant_conflicts(const struct job_summary *summary, const struc
     const struct schedule_image *image = &table->draft.image;
     const struct agent_image *agent = job_deciding_agent(table, part_host(table), image->id);
     struct slice names[LIMIT_DECLARERS];
-    if (agent != NULL && agent->state != AGENT_UP) {
+    if (agent != nullptr && agent->state != AGENT_UP) {
         return false;
     }
     const struct constraints *own = &image->rolling.constraints;
@@ -312,7 +312,7 @@ void job_summary_begin(struct job_summary *summary, const struct lock_table *tab
                        struct slice id)
 {
     *summary = (struct job_summary){.permit = permit, .is_rolling = job_is_rolling(table, id), .usual_ms = -1};
-    summary->wants_causes = acks_find(table, id) != NULL;
+    summary->wants_causes = acks_find(table, id) != nullptr;
     name_copy_set(&summary->walk.job, id);
 }
 

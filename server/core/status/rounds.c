@@ -109,7 +109,7 @@ static void note_add_run(struct round_note *note, const struct schedule_image *i
                                            [PHASE_REBOOTING] = TURN_REBOOTING,
                                            [PHASE_WAITING_TO_REBOOT] = TURN_WAITING_TO_REBOOT};
     const struct run_image *run = schedule_image_find_run(image, token);
-    if (note->reason == FIRING_REASON_UNVERIFIED && run != NULL && run_is_unreturned(run)) {
+    if (note->reason == FIRING_REASON_UNVERIFIED && run != nullptr && run_is_unreturned(run)) {
         note->step = TURN_UNRETURNED;
     }
     for (const struct grant_image *grant = image->grants; grant < image->grants + image->n_grants; grant++) {
@@ -138,21 +138,21 @@ static struct slice find_awaited_reboot(const struct lock_table *table, struct s
     const struct schedule_image *image = &table->draft.image;
     const struct pool reboots = pool_of(POOL_REBOOTING, schedule_job(image));
     const struct pool_mark *first = pool_first(table, reboots, 1);
-    if (first == NULL) {
-        return slice_of(NULL);
+    if (first == nullptr) {
+        return slice_of(nullptr);
     }
     if (host_is_rebooting(table, host)) {
         return host;
     }
     const struct constraints in_force = job_constraints(table, reboots.name, &image->rolling.constraints);
     bool is_full = pool_count(table, reboots, 1) >= job_parallel(table, &in_force);
-    return in_force.halts || is_full ? first->entry->host : slice_of(NULL);
+    return in_force.halts || is_full ? first->entry->host : slice_of(nullptr);
 }
 
 static void note_add_hold(struct round_note *note, const struct lock_table *table, const struct firing_image *record)
 {
     const struct schedule_image *image = &table->draft.image;
-    if (record->is_solo || !schedule_has_job(image) || freezes_find_over(table, image->id) != NULL) {
+    if (record->is_solo || !schedule_has_job(image) || freezes_find_over(table, image->id) != nullptr) {
         return;
     }
     if (image->rolling.constraints.staging == STAGING_REPORTED && image->rolling.report.until_s < record->planned_s) {
@@ -190,7 +190,7 @@ struct round_note round_note_of(const struct lock_table *table, const struct per
     name_copy_set(&note.host, host);
     bool is_unstarted = firing_is_waiting(record) && record->attempts == 0;
     bool is_excused = record->state == FIRING_MISSED && firing_is_excused(record, true);
-    if (is_unstarted && drains_find(table, host) != NULL) {
+    if (is_unstarted && drains_find(table, host) != nullptr) {
         note.result = ROUND_SKIPPED;
         note.reason = FIRING_REASON_DRAINED;
     } else if (is_excused || (is_unstarted && !firing_is_to_come(record))) {
@@ -198,7 +198,7 @@ struct round_note round_note_of(const struct lock_table *table, const struct per
     }
     bool is_unsuccessful = note.result == ROUND_MISSED || note.result == ROUND_FAILED;
     bool may_await_reboot = is_unstarted && (note_awaits_turn(&note) || note.reason == FIRING_REASON_REBOOTING);
-    const struct slice rebooting = may_await_reboot ? find_awaited_reboot(table, host) : slice_of(NULL);
+    const struct slice rebooting = may_await_reboot ? find_awaited_reboot(table, host) : slice_of(nullptr);
     if (slice_is_present(rebooting)) {
         note.step = TURN_AWAITS_REBOOT;
         name_copy_set(&note.awaited, rebooting);
@@ -262,18 +262,18 @@ struct slice round_add_host(struct round *round, struct lock_table *table, const
     const struct schedule_image *image = &table->draft.image;
     const struct firing_image *record = &view->record;
     if (round->key.planned_s == 0) {
-        return slice_of(NULL);
+        return slice_of(nullptr);
     }
     if (!round_find_turn(round, &table->draft, view)) {
         round_add_latecomer(round, table);
-        return slice_of(NULL);
+        return slice_of(nullptr);
     }
     /* Plain JOB may have firings although no host uses it. Those are not turns. */
     bool is_unused = !schedule_has_job(image) &&
                      (record->reason == FIRING_REASON_SKIPPED ||
                       (record->reason == FIRING_REASON_NOBODY_ASKED && !job_is_listed(table, image->id)));
     if (is_unused) {
-        return slice_of(NULL);
+        return slice_of(nullptr);
     }
     const struct slice host =
         slice_is_present(record->holder) && !schedule_has_job(image) ? record->holder : part_host(table);
@@ -369,7 +369,7 @@ static void find_named(struct lock_table *table, struct slice occurrence, struct
 static bool job_has_rounds(const struct lock_table *table, struct slice job)
 {
     return job_is_rolling(table, job) ||
-           (pool_first(table, pool_of(POOL_NAMED, job), 0) != NULL && table_find_timetable(table, job) == NULL);
+           (pool_first(table, pool_of(POOL_NAMED, job), 0) != nullptr && table_find_timetable(table, job) == nullptr);
 }
 
 static bool reader_seeks_bound(const struct round_reader *reader)

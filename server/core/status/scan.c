@@ -180,7 +180,7 @@ static bool scan_count(struct lock_table *table, struct status_scan *scan, uint3
     if (entry->state == NO_JOB || entry->job_len != 0) {
         return false;
     }
-    bool is_paused = table->freezes.by_scope.count > 0 && freezes_find_over(table, schedule_id(schedule)) != NULL &&
+    bool is_paused = table->freezes.by_scope.count > 0 && freezes_find_over(table, schedule_id(schedule)) != nullptr &&
                      pause_hides_state((enum job_state)entry->state, entry->flags);
     enum job_state state = state_if_overdue(is_paused ? JOB_PAUSED : (enum job_state)entry->state, entry->flags);
     const struct status_filter *filter = &scan->filter;
@@ -249,7 +249,7 @@ static void rolling_visit(void *arg, struct derivation *derivation, uint32_t slo
 
 static bool rolling_has_timetable(const struct lock_table *table, struct slice job)
 {
-    return pool_first(table, pool_of(POOL_TIMED, job), 0) != NULL || table_find_timetable(table, job) != NULL;
+    return pool_first(table, pool_of(POOL_TIMED, job), 0) != nullptr || table_find_timetable(table, job) != nullptr;
 }
 
 static void rolling_begin(const struct lock_table *table, struct status_scan *scan, struct slice job)
@@ -277,7 +277,7 @@ static bool rolling_step(struct lock_table *table, struct status_scan *scan, str
     }
     match->id = name_copy_get(&scan->last);
     match->state = tally_state(&scan->rolling.tally);
-    if (freezes_find_over(table, match->id) != NULL && pause_hides_state(match->state, scan->rolling.tally.flags)) {
+    if (freezes_find_over(table, match->id) != nullptr && pause_hides_state(match->state, scan->rolling.tally.flags)) {
         match->state = JOB_PAUSED;
     }
     match->state = state_if_overdue(match->state, scan->rolling.tally.flags);
@@ -295,7 +295,7 @@ static bool rolling_step(struct lock_table *table, struct status_scan *scan, str
  * `scan->prefix`. Returns false if no id can begin with both. */
 static bool scan_range_prefix(const struct status_scan *scan, struct slice *prefix)
 {
-    struct slice covered = scan->permit == NULL ? slice_of("") : scan->permit->prefixes[scan->range];
+    struct slice covered = scan->permit == nullptr ? slice_of("") : scan->permit->prefixes[scan->range];
     bool is_narrower = scan->prefix.len > covered.len;
     *prefix = is_narrower ? scan->prefix : covered;
     return slice_begins(*prefix, is_narrower ? covered : scan->prefix);
@@ -303,7 +303,7 @@ static bool scan_range_prefix(const struct status_scan *scan, struct slice *pref
 
 static bool handle_is_in_range(const struct lock_table *table, const struct table_handle *handle, struct slice prefix)
 {
-    return handle != NULL && (prefix.len == 0 || slice_begins(schedule_id(table_schedule(table, handle)), prefix));
+    return handle != nullptr && (prefix.len == 0 || slice_begins(schedule_id(table_schedule(table, handle)), prefix));
 }
 
 bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
@@ -335,7 +335,7 @@ bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct
         rolling_begin(table, scan, rolling);
         return false;
     }
-    scan->is_done = scan->permit == NULL || ++scan->range == scan->permit->n_prefixes;
+    scan->is_done = scan->permit == nullptr || ++scan->range == scan->permit->n_prefixes;
     return false;
 }
 
@@ -347,7 +347,7 @@ bool status_count_step(struct lock_table *table, struct status_scan *scan, struc
         return rolling_step(table, scan, now, match);
     }
     const struct slice rolling =
-        scan->slot == 0 ? job_next_rolling(table, slice_of(""), name_copy_get(&scan->last)) : slice_of(NULL);
+        scan->slot == 0 ? job_next_rolling(table, slice_of(""), name_copy_get(&scan->last)) : slice_of(nullptr);
     if (slice_is_present(rolling)) {
         rolling_begin(table, scan, rolling);
         return false;
@@ -356,7 +356,7 @@ bool status_count_step(struct lock_table *table, struct status_scan *scan, struc
     for (size_t n = 0; n < STEP_SCHEDULES && scan->slot < table->n_slots; n++) {
         uint32_t slot = scan->slot++;
         const struct schedule *schedule = table_schedule_at(table, slot);
-        if (schedule != NULL && (sees_all || permit_covers(scan->permit, schedule_id(schedule))) &&
+        if (schedule != nullptr && (sees_all || permit_covers(scan->permit, schedule_id(schedule))) &&
             scan_count(table, scan, slot, now, match)) {
             return true;
         }
@@ -372,8 +372,8 @@ bool job_has_problem(struct lock_table *table, struct slice id, struct status_ti
     cache_prepare(table, now);
     if (!job_is_rolling(table, id)) {
         const struct table_handle *handle = table_find(table, id);
-        const struct status_entry *entry = handle != NULL ? entry_of(table, handle->slot, now) : NULL;
-        return entry != NULL && entry->state != NO_JOB &&
+        const struct status_entry *entry = handle != nullptr ? entry_of(table, handle->slot, now) : nullptr;
+        return entry != nullptr && entry->state != NO_JOB &&
                state_is_problem(state_if_overdue((enum job_state)entry->state, entry->flags));
     }
     struct derivation derivation = {.table = table, .now = now, .is_brief = true};

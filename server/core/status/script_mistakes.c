@@ -35,7 +35,7 @@ static size_t find_granted_firings(struct schedule_draft *draft, struct granted_
         }
         if (record->token != 0) {
             const struct run_image *run = schedule_image_find_run(image, record->token);
-            if (run == NULL || run->acquired_wall_ms < image->timetable.changed_wall_ms) {
+            if (run == nullptr || run->acquired_wall_ms < image->timetable.changed_wall_ms) {
                 break;
             }
             found[n++] = (struct granted_firing){.run = run,
@@ -60,8 +60,8 @@ static struct expiring_lock expiring_lock_of(struct schedule_draft *draft, const
         uint64_t held_ms = run->ended_ms - run->granted_ms;
         return (struct expiring_lock){.length_ms = held_ms / 1000 * 1000, .has_expired = true};
     }
-    const struct grant_image *grant = run->lets_expire ? draft_find_grant(draft, run->token) : NULL;
-    return (struct expiring_lock){.length_ms = grant != NULL ? grant->granted_ttl_ms : 0};
+    const struct grant_image *grant = run->lets_expire ? draft_find_grant(draft, run->token) : nullptr;
+    return (struct expiring_lock){.length_ms = grant != nullptr ? grant->granted_ttl_ms : 0};
 }
 
 /* Whether a long TTL may be harmless, because the job has several slots, or because its script releases the lock

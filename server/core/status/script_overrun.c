@@ -10,7 +10,7 @@ bool run_is_of_script(const struct lock_table *table, const struct run_image *ru
 
 bool run_may_go_on(const struct lock_table *table, const struct run_image *run)
 {
-    return run != NULL && run_has_lost_lock(run) && run_counts(run) && run->late_outcome == RUN_OUTCOME_NONE &&
+    return run != nullptr && run_has_lost_lock(run) && run_counts(run) && run->late_outcome == RUN_OUTCOME_NONE &&
            run_is_of_script(table, run);
 }
 
@@ -22,7 +22,7 @@ static const struct run_image *newest_ended_run(const struct schedule_image *ima
             return &image->runs[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool job_may_still_run(const struct lock_table *table)
@@ -33,14 +33,14 @@ bool job_may_still_run(const struct lock_table *table)
 void job_find_outlived_lock(const struct schedule_image *image, struct outlived_lock *outlived)
 {
     /* A retry may have run beside the script and ended first, so the runs are compared by when their jobs ended. */
-    const struct run_image *last = NULL;
+    const struct run_image *last = nullptr;
     for (const struct run_image *run = image->runs; run < image->runs + image->n_runs; run++) {
         if (run->outcome != RUN_RUNNING && run_counts(run) &&
-            (last == NULL || run->granted_ms + run_duration_ms(run) >= last->granted_ms + run_duration_ms(last))) {
+            (last == nullptr || run->granted_ms + run_duration_ms(run) >= last->granted_ms + run_duration_ms(last))) {
             last = run;
         }
     }
-    if (last != NULL && last->outcome == RUN_EXPIRED && last->outlived_ms > outlived->duration_ms) {
+    if (last != nullptr && last->outcome == RUN_EXPIRED && last->outlived_ms > outlived->duration_ms) {
         *outlived = (struct outlived_lock){.duration_ms = last->outlived_ms,
                                            .held_ms = last->ended_ms - last->granted_ms,
                                            .expired_wall_ms = last->ended_wall_ms};

@@ -68,7 +68,7 @@ static bool is_being_withdrawn(const struct lock_table *table, const struct sche
 {
     for (size_t i = 0; i < image->timetable.n_declarers; i++) {
         const struct declarer_image *declarer = &image->timetable.declarers[i];
-        if (declarer->is_agent && job_deciding_agent(table, declarer->name, image->id) == NULL) {
+        if (declarer->is_agent && job_deciding_agent(table, declarer->name, image->id) == nullptr) {
             return true;
         }
     }
@@ -99,7 +99,7 @@ uint64_t job_estimate_ms(const struct lock_table *table, const struct grant_imag
 {
     const struct schedule_image *image = &table->draft.image;
     struct policy policy;
-    if (grant != NULL && grant->estimate_ms != 0) {
+    if (grant != nullptr && grant->estimate_ms != 0) {
         return grant->estimate_ms;
     }
     if (image->has_timetable && image->timetable.info.estimate_ms != 0) {
@@ -146,7 +146,7 @@ int64_t job_usual_ms(const struct schedule_image *image, const struct job_histor
 const struct run_image *job_started_run(const struct schedule_image *image, const struct grant_image *grant)
 {
     const struct run_image *run = schedule_image_find_run(image, grant->token);
-    return run == NULL || run->is_unconfirmed ? NULL : run;
+    return run == nullptr || run->is_unconfirmed ? nullptr : run;
 }
 
 /* Returns the time at which the run exceeded its time limit, or 0 if it has not. */
@@ -176,7 +176,7 @@ void job_visit_stuck(struct derivation *derivation, const struct job_history *hi
     size_t n_successes = image->n_grants == 0 ? 0 : sort_successes(image, history, successes);
     for (const struct grant_image *grant = image->grants; grant < image->grants + image->n_grants; grant++) {
         const struct run_image *run = job_started_run(image, grant);
-        if (run == NULL || run->lets_expire || grant->deadline_ms == SCHEDULE_NEVER_MS) {
+        if (run == nullptr || run->lets_expire || grant->deadline_ms == SCHEDULE_NEVER_MS) {
             continue;
         }
         int64_t down_wall_ms = job_holder_down_wall_ms(table, image->id, run->holder);
@@ -255,11 +255,11 @@ int64_t participant_absence_wall_ms(struct derivation *derivation)
     const struct lock_table *table = derivation->table;
     const struct schedule_image *image = &table->draft.image;
     const struct agent_image *agent =
-        image->rolling.participation == PARTICIPATION_ACTIVE ? participant_absent_agent(table, image->id) : NULL;
-    if (agent == NULL) {
+        image->rolling.participation == PARTICIPATION_ACTIVE ? participant_absent_agent(table, image->id) : nullptr;
+    if (agent == nullptr) {
         return 0;
     }
-    if (agents_tally(table, agent->host, image->id, slice_of(NULL)).n_down > 0) {
+    if (agents_tally(table, agent->host, image->id, slice_of(nullptr)).n_down > 0) {
         return agent->since_wall_ms;
     }
     /* Don't cache the result. It depends on the constraints of other participants, and a change of those

@@ -183,7 +183,7 @@ static bool firing_was_awaited(struct schedule_draft *draft, const struct firing
 static bool grant_was_late(const struct derivation *derivation, const struct firing_image *record, int64_t due_wall_ms)
 {
     const struct run_image *run = schedule_image_find_run(&derivation->table->draft.image, record->token);
-    return run != NULL && run->acquired_wall_ms >= due_wall_ms &&
+    return run != nullptr && run->acquired_wall_ms >= due_wall_ms &&
            run->granted_ms >= outage_grace_end_ms(derivation, due_wall_ms);
 }
 

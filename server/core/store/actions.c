@@ -51,9 +51,9 @@ void actions_open(struct lock_table *table)
 {
     static const struct ordered_order numbers = {.compare = order_by_number, .compare_probe = probe_number};
     static const struct ordered_order subjects = {.compare = order_by_subject, .compare_probe = probe_subject};
-    ordered_init(&table->fleet.actions, &numbers, NULL);
-    ordered_init(&table->fleet.actions_by_subject, &subjects, NULL);
-    ordered_init(&table->fleet.acks, &subjects, NULL);
+    ordered_init(&table->fleet.actions, &numbers, nullptr);
+    ordered_init(&table->fleet.actions_by_subject, &subjects, nullptr);
+    ordered_init(&table->fleet.acks, &subjects, nullptr);
 }
 
 void actions_close(struct lock_table *table)
@@ -66,7 +66,7 @@ void actions_close(struct lock_table *table)
 struct table_action *actions_next(struct ordered_cursor *at)
 {
     uint64_t address;
-    return ordered_next(at, &address) ? action_at(address) : NULL;
+    return ordered_next(at, &address) ? action_at(address) : nullptr;
 }
 
 /* ---- allocation ---- */
@@ -86,7 +86,7 @@ static struct table_action *action_new(const struct lock_table *table, const str
                                    &kept->origin.token_name, &kept->causes};
     *kept = *image;
     uint8_t *at = action->texts;
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         *texts[i] = text_keep(at, *texts[i]);
         at += texts[i]->len;
     }
@@ -113,7 +113,7 @@ static struct table_action *actions_find_surplus(const struct table_fleet *fleet
         return actions_next(&of_subject);
     }
     if (class_count(fleet, image->kind) < LIMIT_ACTIONS) {
-        return NULL;
+        return nullptr;
     }
     struct ordered_cursor at = ordered_first(&fleet->actions);
     struct table_action *oldest = actions_next(&at);
@@ -138,7 +138,7 @@ void actions_add(struct lock_table *table, struct action_image image)
     struct table_fleet *fleet = &table->fleet;
     image.number = fleet->last_action + 1;
     struct table_action *surplus = actions_find_surplus(fleet, &image);
-    if (surplus != NULL) {
+    if (surplus != nullptr) {
         CHECK(ordered_remove(&fleet->actions, (uintptr_t)surplus));
         CHECK(ordered_remove(&fleet->actions_by_subject, (uintptr_t)surplus));
         fleet->n_settings -= action_is_setting(image.kind);
@@ -159,7 +159,7 @@ const char *ack_bad_field(const struct action_image *ack)
     if (!slice_is_present(ack->origin.reason)) {
         return "reason";
     }
-    return ack->causes.len == 0 || ack->causes.len % ACK_CAUSE_BYTES != 0 ? "causes" : NULL;
+    return ack->causes.len == 0 || ack->causes.len % ACK_CAUSE_BYTES != 0 ? "causes" : nullptr;
 }
 
 uint64_t ack_ttl_ms(const struct action_image *ack)
@@ -180,12 +180,12 @@ struct table_action *acks_find(const struct lock_table *table, struct slice job)
 {
     uint64_t address;
     const struct action_image probe = {.kind = ACTION_ACK, .subject = job};
-    return ordered_find(&table->fleet.acks, &probe, &address) ? action_at(address) : NULL;
+    return ordered_find(&table->fleet.acks, &probe, &address) ? action_at(address) : nullptr;
 }
 
 void acks_remove(struct lock_table *table, struct table_action *ack)
 {
-    if (ack != NULL) {
+    if (ack != nullptr) {
         CHECK(ordered_remove(&table->fleet.acks, (uintptr_t)ack));
         table->state_bytes -= ack_count_bytes(&ack->image);
         table_block_discard(table, &ack->block);
@@ -195,13 +195,13 @@ void acks_remove(struct lock_table *table, struct table_action *ack)
 static void acks_remove_expired(struct lock_table *table)
 {
     struct ordered_cursor at = ordered_first(&table->fleet.acks);
-    for (struct table_action *ack = actions_next(&at), *next; ack != NULL; ack = next) {
+    for (struct table_action *ack = actions_next(&at), *next; ack != nullptr; ack = next) {
         next = actions_next(&at);
         if (ack_end_ms(table, &ack->image) > table->numbers.now_ms) {
             continue;
         }
         acks_remove(table, ack);
-        if (next != NULL) { /* the removal has invalidated the cursor */
+        if (next != nullptr) { /* the removal has invalidated the cursor */
             at = ordered_seek(&table->fleet.acks, &next->image);
             (void)actions_next(&at);
         }
@@ -210,7 +210,7 @@ static void acks_remove_expired(struct lock_table *table)
 
 static bool acks_insert(struct lock_table *table, const struct action_image *ack, struct table_action *before)
 {
-    if ((before == NULL && table->fleet.acks.count >= LIMIT_ACKS) || !table_has_room_for(table, ack_count_bytes(ack))) {
+    if ((before == nullptr && table->fleet.acks.count >= LIMIT_ACKS) || !table_has_room_for(table, ack_count_bytes(ack))) {
         return false;
     }
     acks_remove(table, before);
@@ -235,11 +235,11 @@ bool actions_load(struct lock_table *table, const struct action_image *image)
         return false;
     }
     if (image->number == 0) {
-        return image->kind == ACTION_ACK && ack_bad_field(image) == NULL && acks_find(table, image->subject) == NULL &&
-               acks_insert(table, image, NULL);
+        return image->kind == ACTION_ACK && ack_bad_field(image) == nullptr && acks_find(table, image->subject) == nullptr &&
+               acks_insert(table, image, nullptr);
     }
     if (image->number <= table->fleet.last_action || image->number > LIMIT_NUMBER_MAX ||
-        actions_find_surplus(&table->fleet, image) != NULL) {
+        actions_find_surplus(&table->fleet, image) != nullptr) {
         return false;
     }
     actions_insert(table, image);
@@ -250,7 +250,7 @@ uint64_t actions_check(const struct lock_table *table)
 {
     uint64_t bytes = 0;
     struct ordered_cursor at = ordered_first(&table->fleet.acks);
-    for (const struct table_action *ack; (ack = actions_next(&at)) != NULL;) {
+    for (const struct table_action *ack; (ack = actions_next(&at)) != nullptr;) {
         bytes += ack_count_bytes(&ack->image);
     }
     CHECK(table->fleet.actions.count == table->fleet.actions_by_subject.count);

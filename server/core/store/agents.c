@@ -37,13 +37,13 @@ static int compare_agents(const void *unused, uint64_t a, uint64_t b)
 void agents_open(struct lock_table *table)
 {
     static const struct ordered_order order = {.compare = compare_agents, .compare_probe = compare_key_probe};
-    ordered_init(&table->fleet.agents, &order, NULL);
+    ordered_init(&table->fleet.agents, &order, nullptr);
 }
 
 struct table_agent *agents_find(const struct lock_table *table, struct slice host, struct slice name)
 {
     uint64_t address;
-    return ordered_find(&table->fleet.agents, &(struct agent_key){host, name}, &address) ? agent_at(address) : NULL;
+    return ordered_find(&table->fleet.agents, &(struct agent_key){host, name}, &address) ? agent_at(address) : nullptr;
 }
 
 struct ordered_cursor agents_seek(const struct lock_table *table, struct slice host)
@@ -54,19 +54,19 @@ struct ordered_cursor agents_seek(const struct lock_table *table, struct slice h
 struct table_agent *agents_next(struct ordered_cursor *at)
 {
     uint64_t address;
-    return ordered_next(at, &address) ? agent_at(address) : NULL;
+    return ordered_next(at, &address) ? agent_at(address) : nullptr;
 }
 
 struct table_agent *agents_next_of(struct ordered_cursor *at, struct slice host)
 {
     struct table_agent *agent = agents_next(at);
-    return agent != NULL && slice_equal(agent->image.host, host) ? agent : NULL;
+    return agent != nullptr && slice_equal(agent->image.host, host) ? agent : nullptr;
 }
 
 size_t agents_count_of(const struct lock_table *table, struct slice host)
 {
     size_t n = 0;
-    for (struct ordered_cursor at = agents_seek(table, host); agents_next_of(&at, host) != NULL;) {
+    for (struct ordered_cursor at = agents_seek(table, host); agents_next_of(&at, host) != nullptr;) {
         n++;
     }
     return n;
@@ -77,7 +77,7 @@ const char *agent_names_bad_field(struct slice host, struct slice name)
     if (host.len < 1 || host.len > LIMIT_NAME_BYTES) {
         return "host";
     }
-    return name.len < 1 || name.len > LIMIT_NAME_BYTES ? "agent" : NULL;
+    return name.len < 1 || name.len > LIMIT_NAME_BYTES ? "agent" : nullptr;
 }
 
 struct agent_tally agents_tally(const struct lock_table *table, struct slice host, struct slice schedule_id,
@@ -85,7 +85,7 @@ struct agent_tally agents_tally(const struct lock_table *table, struct slice hos
 {
     struct agent_tally tally = {0};
     struct ordered_cursor at = agents_seek(table, host);
-    for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != NULL;) {
+    for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != nullptr;) {
         if (job_list_has(agent->list, schedule_id) && !slice_equal(agent->image.name, except)) {
             tally.n_up += agent->image.state == AGENT_UP;
             tally.n_down += agent->image.state == AGENT_DOWN;
@@ -109,7 +109,7 @@ void agents_find_sharers(const struct lock_table *table, const struct table_agen
 {
     memset(sharers->states, 0, agent->list->n_jobs);
     struct ordered_cursor at = agents_seek(table, agent->image.host);
-    for (const struct table_agent *other; (other = agents_next_of(&at, agent->image.host)) != NULL;) {
+    for (const struct table_agent *other; (other = agents_next_of(&at, agent->image.host)) != nullptr;) {
         if (other != agent) {
             merge_sharer(agent->list, other, sharers);
         }
@@ -141,7 +141,7 @@ static void link_agent(struct lock_table *table, struct table_agent *agent)
     CHECK(ordered_insert(&table->fleet.agents, (uintptr_t)agent));
     chain_append(&agent->list->agents, &agent->link);
     agent->list->n_up += is_up;
-    agent->list->n_available += is_up && drains_find(table, agent->image.host) == NULL;
+    agent->list->n_available += is_up && drains_find(table, agent->image.host) == nullptr;
     table->fleet.n_up += is_up;
     status_cache_drop_agent(table, agent);
     table->state_bytes += agent_count_bytes(&agent->image);
@@ -153,7 +153,7 @@ static void unlink_agent(struct lock_table *table, struct table_agent *agent)
     CHECK(ordered_remove(&table->fleet.agents, (uintptr_t)agent));
     chain_remove(&agent->link);
     agent->list->n_up -= is_up;
-    agent->list->n_available -= is_up && drains_find(table, agent->image.host) == NULL;
+    agent->list->n_available -= is_up && drains_find(table, agent->image.host) == nullptr;
     table->fleet.n_up -= is_up;
     status_cache_drop_agent(table, agent);
     table->state_bytes -= agent_count_bytes(&agent->image);
@@ -181,10 +181,10 @@ static struct table_agent *agent_new(const struct lock_table *table, const struc
         &agent->image.host,      &agent->image.name,    &agent->image.version,  &agent->image.cannot_start,
         &agent->image.rejection, &agent->image.boot_id, &agent->image.warnings, &agent->image.rejection_prefixes};
     uint8_t *at = agent->texts;
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; at += texts[i++]->len) {
+    for (size_t i = 0; i < _Countof(texts); at += texts[i++]->len) {
         *texts[i] = text_keep(at, *texts[i]);
     }
-    CHECK(agent->list != NULL);
+    CHECK(agent->list != nullptr);
     return agent;
 }
 
@@ -197,12 +197,12 @@ struct table_agent *agents_load(struct lock_table *table, const struct agent_ima
 
 struct table_agent *agents_put(struct lock_table *table, const struct agent_image *image, struct table_agent *before)
 {
-    if (before != NULL) {
+    if (before != nullptr) {
         unlink_agent(table, before);
     }
     struct table_agent *agent = agents_load(table, image);
     date_loss(table, agent->list);
-    if (before != NULL) {
+    if (before != nullptr) {
         discard_agent(table, before);
     }
     pools_update_host(table, agent->image.host);
@@ -226,7 +226,7 @@ void agents_remove(struct lock_table *table, struct table_agent *agent, const st
 void agents_follow_drain(struct lock_table *table, struct slice host, bool is_drained)
 {
     struct ordered_cursor at = agents_seek(table, host);
-    for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != NULL;) {
+    for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != nullptr;) {
         if (agent->image.state == AGENT_UP) {
             agent->list->n_available = is_drained ? agent->list->n_available - 1 : agent->list->n_available + 1;
             date_loss(table, agent->list);

@@ -102,10 +102,10 @@ static size_t heap_append(struct lock_table *table)
         if (table->heap_blocks == table->heap_capacity) {
             table->heap_capacity = table->heap_capacity == 0 ? 16 : 2 * table->heap_capacity;
             table->heap = realloc(table->heap, table->heap_capacity * sizeof *table->heap);
-            CHECK(table->heap != NULL);
+            CHECK(table->heap != nullptr);
         }
         table->heap[table->heap_blocks] = malloc(HEAP_BLOCK_LEN * sizeof(struct heap_entry));
-        CHECK(table->heap[table->heap_blocks++] != NULL);
+        CHECK(table->heap[table->heap_blocks++] != nullptr);
     }
     return table->heap_len++;
 }

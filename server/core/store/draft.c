@@ -11,7 +11,7 @@
 struct table_handle *table_open_draft(struct lock_table *table, struct slice schedule_id)
 {
     struct table_handle *handle = table_find(table, schedule_id);
-    if (handle != NULL) {
+    if (handle != nullptr) {
         schedule_unpack(table_schedule(table, handle), &table->draft);
     } else {
         schedule_draft_init(&table->draft, schedule_id);
@@ -57,7 +57,7 @@ static struct occurrence_image *occurrence_of(const struct lock_table *table, st
 {
     uint32_t rules_version = table->numbers.rules_version;
     struct occurrence_image *occurrence = draft_find_occurrence(draft, run->token);
-    if (occurrence != NULL || !slice_is_present(run->occurrence) || rules_version < RULES_VERSION_FIRINGS) {
+    if (occurrence != nullptr || !slice_is_present(run->occurrence) || rules_version < RULES_VERSION_FIRINGS) {
         return occurrence;
     }
     const struct occurrence_key key = occurrence_key_of(run->occurrence, rules_version);
@@ -70,7 +70,7 @@ static struct occurrence_image *occurrence_of(const struct lock_table *table, st
 static void give_attempt_back(struct schedule_draft *draft, struct occurrence_image *occurrence)
 {
     const struct run_image *newest = draft_find_run(draft, occurrence->run_token);
-    uint32_t least = occurrence->succeeded || (newest != NULL && run_counts(newest)) ? 1 : 0;
+    uint32_t least = occurrence->succeeded || (newest != nullptr && run_counts(newest)) ? 1 : 0;
     occurrence->attempts -= occurrence->attempts > least ? 1 : 0;
 }
 
@@ -81,7 +81,7 @@ void table_record_outcome(struct lock_table *table, struct schedule_draft *draft
         table_date_success(table, draft);
     }
     struct occurrence_image *occurrence = occurrence_of(table, draft, run);
-    if (occurrence == NULL) {
+    if (occurrence == nullptr) {
         return;
     }
     bool recounts = table->numbers.rules_version >= RULES_VERSION_FIRINGS || run->outcome == RUN_ABANDONED;
@@ -115,9 +115,9 @@ void draft_withdraw_success(struct schedule_draft *draft, const struct run_image
         date_newest_kept_success(&draft->image);
     }
     struct occurrence_image *occurrence = draft_find_occurrence(draft, run->token);
-    if (occurrence != NULL) {
+    if (occurrence != nullptr) {
         const struct occurrence_key key = occurrence_key_of(run->occurrence, RULES_VERSION_PLANNED_EXPIRY);
-        occurrence->succeeded = draft_find_runs(draft, &key).closing != NULL;
+        occurrence->succeeded = draft_find_runs(draft, &key).closing != nullptr;
     }
 }
 
@@ -169,12 +169,12 @@ bool table_has_room(const struct lock_table *table, struct table_growth growth)
 bool table_draft_fits(const struct lock_table *table, const struct table_handle *handle, bool no_growth)
 {
     uint32_t bytes = draft_count_bytes(&table->draft);
-    uint32_t bytes_before = handle == NULL ? 0 : table_schedule(table, handle)->counted_bytes;
+    uint32_t bytes_before = handle == nullptr ? 0 : table_schedule(table, handle)->counted_bytes;
     if (bytes <= bytes_before) {
         return true;
     }
     const struct table_growth growth = {
-        .bytes = bytes - bytes_before, .is_new = handle == NULL, .has_policy = table->draft.image.has_policy};
+        .bytes = bytes - bytes_before, .is_new = handle == nullptr, .has_policy = table->draft.image.has_policy};
     return !no_growth && table_has_room(table, growth);
 }
 

@@ -47,21 +47,21 @@ void drains_open(struct lock_table *table)
     static const struct ordered_order hosts = {.compare = compare_hosts, .compare_probe = compare_host_probe};
     static const struct ordered_order deadlines = {.compare = compare_deadlines};
     static const struct ordered_order wall_ends = {.compare = compare_wall_ends};
-    ordered_init(&table->fleet.drains, &hosts, NULL);
-    ordered_init(&table->fleet.drains_by_deadline, &deadlines, NULL);
-    ordered_init(&table->fleet.drains_by_wall_end, &wall_ends, NULL);
+    ordered_init(&table->fleet.drains, &hosts, nullptr);
+    ordered_init(&table->fleet.drains_by_deadline, &deadlines, nullptr);
+    ordered_init(&table->fleet.drains_by_wall_end, &wall_ends, nullptr);
 }
 
 struct table_drain *drains_find(const struct lock_table *table, struct slice host)
 {
     uint64_t address;
-    return ordered_find(&table->fleet.drains, &host, &address) ? drain_at(address) : NULL;
+    return ordered_find(&table->fleet.drains, &host, &address) ? drain_at(address) : nullptr;
 }
 
 struct table_drain *drains_next(struct ordered_cursor *at)
 {
     uint64_t address;
-    return ordered_next(at, &address) ? drain_at(address) : NULL;
+    return ordered_next(at, &address) ? drain_at(address) : nullptr;
 }
 
 /* ---- one drain ---- */
@@ -77,7 +77,7 @@ const char *drain_image_bad_field(const struct drain_image *image)
     if (image->reason.len < 1 || image->reason.len > LIMIT_REASON_BYTES) {
         return "reason";
     }
-    return image->ttl_ms > LIMIT_FREEZE_MS ? "ttl_ms" : NULL;
+    return image->ttl_ms > LIMIT_FREEZE_MS ? "ttl_ms" : nullptr;
 }
 
 uint64_t drain_count_bytes(const struct drain_image *image)
@@ -123,7 +123,7 @@ struct table_drain *drains_put(struct lock_table *table, const struct drain_imag
     drain->image.host = text_keep(drain->texts, image->host);
     drain->image.actor = text_keep(drain->texts + image->host.len, image->actor);
     drain->image.reason = text_keep(drain->texts + image->host.len + image->actor.len, image->reason);
-    if (before != NULL) {
+    if (before != nullptr) {
         unlink_drain(table, before);
         table_block_discard(table, &before->block);
     } else {
@@ -144,7 +144,7 @@ void drains_tell(struct lock_table *table, const struct table_drain *drain, bool
     struct drain_event event = {.host = drain->image.host, .view = drain_view_of(table, drain)};
     struct ordered_cursor at = agents_seek(table, event.host);
     const struct table_agent *agent = agents_next_of(&at, event.host);
-    if (agent != NULL && agent->list->n_jobs > 0) {
+    if (agent != nullptr && agent->list->n_jobs > 0) {
         event.job = job_list_at(agent->list, 0);
     }
     event_tell_drain(table, &event, is_gone);
@@ -170,13 +170,13 @@ static struct table_drain *first_of(const struct ordered *set)
 uint64_t drains_next_ms(const struct lock_table *table)
 {
     const struct table_drain *first = first_of(&table->fleet.drains_by_deadline);
-    return first == NULL ? SCHEDULE_NEVER_MS : first->image.deadline_ms;
+    return first == nullptr ? SCHEDULE_NEVER_MS : first->image.deadline_ms;
 }
 
 bool drains_have_ended_by(const struct lock_table *table, int64_t wall_ms)
 {
     const struct table_drain *first = first_of(&table->fleet.drains_by_wall_end);
-    return first != NULL && first->image.end_wall_ms <= wall_ms;
+    return first != nullptr && first->image.end_wall_ms <= wall_ms;
 }
 
 void drains_end_due(struct lock_table *table)
@@ -192,7 +192,7 @@ void drains_end_due(struct lock_table *table)
 void drains_fix_wall_ends(struct lock_table *table, const struct table_image *clocks)
 {
     struct ordered_cursor at = ordered_first(&table->fleet.drains);
-    for (const struct table_drain *drain; (drain = drains_next(&at)) != NULL;) {
+    for (const struct table_drain *drain; (drain = drains_next(&at)) != nullptr;) {
         struct drain_image image = drain->image;
         image.end_wall_ms = wall_end_of_deadline(clocks, image.deadline_ms);
         drain = drains_put(table, &image);

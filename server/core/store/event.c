@@ -18,7 +18,7 @@ static void tell(struct lock_table *table, struct event *event)
     event->index = table->numbers.index;
     event->number = table->listener.next_number++;
     event->wall_ms = table->numbers.wall_ms;
-    if (table->listener.event != NULL) {
+    if (table->listener.event != nullptr) {
         table->listener.event(table->listener.arg, event);
     }
 }

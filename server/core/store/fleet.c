@@ -37,21 +37,21 @@ void fleet_close(struct lock_table *table)
 void fleet_visit(const struct lock_table *table, void (*visit)(void *arg, const struct fleet_item *item), void *arg)
 {
     struct ordered_cursor at = ordered_first(&table->fleet.drains);
-    for (const struct table_drain *drain; (drain = drains_next(&at)) != NULL;) {
+    for (const struct table_drain *drain; (drain = drains_next(&at)) != nullptr;) {
         visit(arg, &(struct fleet_item){.kind = FLEET_DRAIN, .drain = drain->image});
     }
     at = ordered_first(&table->fleet.lists);
-    for (const struct job_list *list; (list = job_lists_next_of_all(&at)) != NULL;) {
+    for (const struct job_list *list; (list = job_lists_next_of_all(&at)) != nullptr;) {
         visit(arg, &(struct fleet_item){.kind = FLEET_JOB_LIST, .list = list->image});
     }
     at = ordered_first(&table->fleet.agents);
-    for (const struct table_agent *agent; (agent = agents_next(&at)) != NULL;) {
+    for (const struct table_agent *agent; (agent = agents_next(&at)) != nullptr;) {
         visit(arg, &(struct fleet_item){.kind = FLEET_AGENT, .agent = agent->image});
     }
     const struct ordered *const sets[] = {&table->fleet.actions, &table->fleet.acks};
-    for (size_t i = 0; i < sizeof sets / sizeof sets[0]; i++) {
+    for (size_t i = 0; i < _Countof(sets); i++) {
         at = ordered_first(sets[i]);
-        for (const struct table_action *action; (action = actions_next(&at)) != NULL;) {
+        for (const struct table_action *action; (action = actions_next(&at)) != nullptr;) {
             visit(arg, &(struct fleet_item){.kind = FLEET_ACTION, .action = action->image});
         }
     }
@@ -59,11 +59,11 @@ void fleet_visit(const struct lock_table *table, void (*visit)(void *arg, const 
         visit(arg, &(struct fleet_item){.kind = FLEET_NODE, .node = table->fleet.nodes.list[i]->image});
     }
     at = ordered_first(&table->fleet.removals);
-    for (const struct table_removal *removal; (removal = removals_next(&at)) != NULL;) {
+    for (const struct table_removal *removal; (removal = removals_next(&at)) != nullptr;) {
         visit(arg, &(struct fleet_item){.kind = FLEET_REMOVAL, .removal = removal->image});
     }
     at = ordered_first(&table->fleet.pauses);
-    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != NULL;) {
+    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != nullptr;) {
         visit(arg, &(struct fleet_item){.kind = FLEET_PLANNED_PAUSE, .pause = *pause});
     }
 }
@@ -77,30 +77,30 @@ void fleet_take_snapshot(const struct lock_table *table, struct lock_table_snaps
     CHECK(table->fleet.drains.count <= LIMIT_DRAINS && table->fleet.agents.count <= LIMIT_AGENTS &&
           table->fleet.lists.count <= LIMIT_AGENTS);
     struct ordered_cursor at = ordered_first(&table->fleet.drains);
-    for (const struct table_drain *drain; (drain = drains_next(&at)) != NULL;) {
+    for (const struct table_drain *drain; (drain = drains_next(&at)) != nullptr;) {
         fleet->drains[fleet->n_drains++] = drain;
     }
     at = ordered_first(&table->fleet.lists);
-    for (const struct job_list *list; (list = job_lists_next_of_all(&at)) != NULL;) {
+    for (const struct job_list *list; (list = job_lists_next_of_all(&at)) != nullptr;) {
         fleet->lists[fleet->n_lists++] = list->image;
     }
     at = ordered_first(&table->fleet.agents);
-    for (const struct table_agent *agent; (agent = agents_next(&at)) != NULL;) {
+    for (const struct table_agent *agent; (agent = agents_next(&at)) != nullptr;) {
         fleet->agents[fleet->n_agents++] = agent;
     }
     const struct ordered *const sets[] = {&table->fleet.actions, &table->fleet.acks};
-    for (size_t i = 0; i < sizeof sets / sizeof sets[0]; i++) {
+    for (size_t i = 0; i < _Countof(sets); i++) {
         at = ordered_first(sets[i]);
-        for (const struct table_action *action; (action = actions_next(&at)) != NULL;) {
+        for (const struct table_action *action; (action = actions_next(&at)) != nullptr;) {
             fleet->actions[fleet->n_actions++] = action;
         }
     }
     at = ordered_first(&table->fleet.removals);
-    for (const struct table_removal *removal; (removal = removals_next(&at)) != NULL;) {
+    for (const struct table_removal *removal; (removal = removals_next(&at)) != nullptr;) {
         fleet->removals[fleet->n_removals++] = removal;
     }
     at = ordered_first(&table->fleet.pauses);
-    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != NULL;) {
+    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != nullptr;) {
         fleet->pauses[fleet->n_pauses++] = pause;
     }
 }
@@ -150,15 +150,15 @@ static bool drain_is_sound(const struct drain_image *image, const struct table_i
         image->ttl_ms == 0
             ? image->deadline_ms == SCHEDULE_NEVER_MS && image->end_wall_ms == WALL_END_NONE
             : image->deadline_ms > numbers->now_ms && image->deadline_ms - numbers->now_ms <= image->ttl_ms;
-    return drain_image_bad_field(image) == NULL && ends_in_time && table_wall_is_sound(image->created_wall_ms) &&
+    return drain_image_bad_field(image) == nullptr && ends_in_time && table_wall_is_sound(image->created_wall_ms) &&
            wall_end_is_sound(numbers, image->end_wall_ms);
 }
 
 static bool agent_is_sound(const struct agent_image *image)
 {
     const struct agent_report report = agent_report_of(image);
-    return agent_names_bad_field(image->host, image->name) == NULL &&
-           agent_report_field_out_of_range(&report) == NULL && (unsigned)image->state <= AGENT_DOWN &&
+    return agent_names_bad_field(image->host, image->name) == nullptr &&
+           agent_report_field_out_of_range(&report) == nullptr && (unsigned)image->state <= AGENT_DOWN &&
            image->up_index <= LIMIT_NUMBER_MAX && table_wall_is_sound(image->since_wall_ms) &&
            table_wall_is_sound(image->seen_wall_ms) && table_wall_is_sound(image->last_down_wall_ms) &&
            table_wall_is_sound(image->rejected_wall_ms) && table_wall_is_sound(image->cloned_wall_ms) &&
@@ -168,7 +168,7 @@ static bool agent_is_sound(const struct agent_image *image)
 bool fleet_is_whole(const struct lock_table *table)
 {
     struct ordered_cursor at = ordered_first(&table->fleet.lists);
-    for (const struct job_list *list; (list = job_lists_next_of_all(&at)) != NULL;) {
+    for (const struct job_list *list; (list = job_lists_next_of_all(&at)) != nullptr;) {
         if (list->agents.n == 0 || (list->n_available > 0) != (list->image.lost_wall_ms == 0)) {
             return false;
         }
@@ -181,8 +181,8 @@ bool fleet_is_whole(const struct lock_table *table)
 static bool load_drain(struct lock_table *table, const struct drain_image *image)
 {
     return drain_is_sound(image, &table->numbers) && table->fleet.lists.count == 0 &&
-           table->fleet.drains.count < LIMIT_DRAINS && drains_find(table, image->host) == NULL &&
-           table_has_room_for(table, drain_count_bytes(image)) && drains_put(table, image) != NULL;
+           table->fleet.drains.count < LIMIT_DRAINS && drains_find(table, image->host) == nullptr &&
+           table_has_room_for(table, drain_count_bytes(image)) && drains_put(table, image) != nullptr;
 }
 
 static bool load_list(struct lock_table *table, const struct job_list_image *image)
@@ -192,22 +192,22 @@ static bool load_list(struct lock_table *table, const struct job_list_image *ima
            image->lost_wall_ms >= 0 && table_wall_is_sound(image->lost_wall_ms) &&
            image->orphan_index <= LIMIT_NUMBER_MAX && table->fleet.lists.count < LIMIT_AGENTS &&
            table->fleet.listings.count + n_jobs <= LIMIT_LISTED_JOBS &&
-           job_lists_find(table, job_lines_hash(image->jobs, image->definitions)) == NULL &&
-           table_has_room_for(table, job_list_count_bytes(image, n_jobs)) && job_lists_add(table, image) != NULL;
+           job_lists_find(table, job_lines_hash(image->jobs, image->definitions)) == nullptr &&
+           table_has_room_for(table, job_list_count_bytes(image, n_jobs)) && job_lists_add(table, image) != nullptr;
 }
 
 static bool load_agent(struct lock_table *table, const struct agent_image *image)
 {
     return agent_is_sound(image) && table->fleet.agents.count < LIMIT_AGENTS &&
            agents_count_of(table, image->host) < LIMIT_HOST_AGENTS &&
-           agents_find(table, image->host, image->name) == NULL && job_lists_find(table, image->jobs_hash) != NULL &&
-           table_has_room_for(table, agent_count_bytes(image)) && agents_load(table, image) != NULL;
+           agents_find(table, image->host, image->name) == nullptr && job_lists_find(table, image->jobs_hash) != nullptr &&
+           table_has_room_for(table, agent_count_bytes(image)) && agents_load(table, image) != nullptr;
 }
 
 static bool load_node(struct lock_table *table, const struct node_image *image)
 {
     bool is_valid = node_image_is_sound(image) && table->fleet.nodes.n < LIMIT_MEMBERS &&
-                    nodes_find(table, image->name) == NULL &&
+                    nodes_find(table, image->name) == nullptr &&
                     (!slice_is_present(image->host) || agents_count_of(table, image->host) > 0);
     if (is_valid) {
         nodes_put(table, image);
@@ -235,12 +235,12 @@ static uint64_t check_list(const struct lock_table *table, const struct job_list
     uint64_t bytes = job_list_count_bytes(&list->image, list->n_jobs);
     size_t n_up = 0;
     size_t n_available = 0;
-    for (struct chain_link *link = list->agents.first; link != NULL; link = link->next) {
+    for (struct chain_link *link = list->agents.first; link != nullptr; link = link->next) {
         const struct table_agent *agent = OWNER_OF(link, struct table_agent, link);
         CHECK(agent_is_sound(&agent->image) && agent->list == list && agent->image.jobs_hash == list->hash);
         CHECK(agents_find(table, agent->image.host, agent->image.name) == agent);
         n_up += agent->image.state == AGENT_UP;
-        n_available += agent->image.state == AGENT_UP && drains_find(table, agent->image.host) == NULL;
+        n_available += agent->image.state == AGENT_UP && drains_find(table, agent->image.host) == nullptr;
         bytes += agent_count_bytes(&agent->image);
     }
     CHECK(n_up == list->n_up && n_available == list->n_available);
@@ -255,14 +255,14 @@ uint64_t fleet_check(const struct lock_table *table)
     uint64_t n_up = 0;
     uint64_t n_listings = 0;
     struct ordered_cursor at = ordered_first(&fleet->lists);
-    for (const struct job_list *list; (list = job_lists_next_of_all(&at)) != NULL;) {
+    for (const struct job_list *list; (list = job_lists_next_of_all(&at)) != nullptr;) {
         bytes += check_list(table, list);
         n_agents += list->agents.n;
         n_up += list->n_up;
         n_listings += list->n_jobs;
     }
     at = ordered_first(&fleet->drains_by_deadline);
-    for (const struct table_drain *drain; (drain = drains_next(&at)) != NULL;) {
+    for (const struct table_drain *drain; (drain = drains_next(&at)) != nullptr;) {
         CHECK(drain_is_sound(&drain->image, &table->numbers) && drains_find(table, drain->image.host) == drain);
         bytes += drain_count_bytes(&drain->image);
     }

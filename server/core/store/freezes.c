@@ -73,9 +73,9 @@ static const struct ordered_order order_of_wall_ends = {.compare = compare_wall_
 
 void freezes_open(struct lock_table *table)
 {
-    ordered_init(&table->freezes.by_scope, &order_of_scopes, NULL);
-    ordered_init(&table->freezes.by_deadline, &order_of_deadlines, NULL);
-    ordered_init(&table->freezes.by_wall_end, &order_of_wall_ends, NULL);
+    ordered_init(&table->freezes.by_scope, &order_of_scopes, nullptr);
+    ordered_init(&table->freezes.by_deadline, &order_of_deadlines, nullptr);
+    ordered_init(&table->freezes.by_wall_end, &order_of_wall_ends, nullptr);
 }
 
 void freezes_close(struct lock_table *table)
@@ -96,19 +96,19 @@ static bool is_prefix_scope(struct slice scope)
  * with an earlier '*' would match nothing, and is rejected as a mistake. */
 static bool scope_is_sound(struct slice scope)
 {
-    return scope.len >= 1 && scope.len <= LIMIT_NAME_BYTES && memchr(scope.base, '*', scope.len - 1) == NULL;
+    return scope.len >= 1 && scope.len <= LIMIT_NAME_BYTES && memchr(scope.base, '*', scope.len - 1) == nullptr;
 }
 
 struct table_freeze *freezes_find(const struct lock_table *table, struct slice scope)
 {
     uint64_t address;
-    return ordered_find(&table->freezes.by_scope, &scope, &address) ? freeze_at(address) : NULL;
+    return ordered_find(&table->freezes.by_scope, &scope, &address) ? freeze_at(address) : nullptr;
 }
 
 static const struct table_freeze *later_of(const struct lock_table *table, const struct table_freeze *wider,
                                            const struct table_freeze *narrower)
 {
-    bool is_later = wider == NULL || (narrower != NULL && freeze_end_ms(table, narrower) > freeze_end_ms(table, wider));
+    bool is_later = wider == nullptr || (narrower != nullptr && freeze_end_ms(table, narrower) > freeze_end_ms(table, wider));
     return is_later ? narrower : wider;
 }
 
@@ -117,10 +117,10 @@ static const struct table_freeze *find_over_id(const struct lock_table *table, s
                                                size_t least_len)
 {
     const struct table_freezes *freezes = &table->freezes;
-    const struct table_freeze *last = NULL;
+    const struct table_freeze *last = nullptr;
     uint8_t scope[LIMIT_NAME_BYTES];
     if (freezes->by_scope.count == 0) {
-        return NULL;
+        return nullptr;
     }
     for (size_t len = 0; len < LIMIT_NAME_BYTES && len <= schedule_id.len; len++) {
         scope[len] = '*';
@@ -137,19 +137,19 @@ static const struct table_freeze *find_over_id(const struct lock_table *table, s
 const struct table_freeze *freezes_find_of_restore(const struct lock_table *table)
 {
     const struct table_freeze *freeze = freezes_find(table, slice_of("*"));
-    if (freeze == NULL) {
-        return NULL;
+    if (freeze == nullptr) {
+        return nullptr;
     }
     const struct freeze_image image = freeze_image_of(freeze);
-    return freeze_image_is_of_restore(&image) ? freeze : NULL;
+    return freeze_image_is_of_restore(&image) ? freeze : nullptr;
 }
 
 const struct table_freeze *freezes_find_over(const struct lock_table *table, struct slice schedule_id)
 {
     const struct table_freeze *own = find_over_id(table, schedule_id, 0);
     const struct pool_entry *entry =
-        own == NULL && table->freezes.by_scope.count > 0 ? pools_find(table, schedule_id) : NULL;
-    return entry == NULL ? own : find_over_id(table, entry->job, 0);
+        own == nullptr && table->freezes.by_scope.count > 0 ? pools_find(table, schedule_id) : nullptr;
+    return entry == nullptr ? own : find_over_id(table, entry->job, 0);
 }
 
 bool freezes_pause_host(const struct lock_table *table, struct slice schedule_id, struct slice job,
@@ -159,8 +159,8 @@ bool freezes_pause_host(const struct lock_table *table, struct slice schedule_id
         return false;
     }
     size_t least_len = job.len + 2; /* JOB@ and the first byte of the host */
-    bool is_planned = planned != NULL && planned->scope.len >= least_len && planned->scope.base[least_len - 1] != '*';
-    return is_planned || find_over_id(table, schedule_id, least_len) != NULL;
+    bool is_planned = planned != nullptr && planned->scope.len >= least_len && planned->scope.base[least_len - 1] != '*';
+    return is_planned || find_over_id(table, schedule_id, least_len) != nullptr;
 }
 
 /* ---- one freeze ---- */
@@ -185,7 +185,7 @@ bool freeze_image_is_of_restore(const struct freeze_image *image)
 
 bool freeze_began_before(const struct table_freeze *freeze, int64_t wall_ms)
 {
-    return freeze != NULL && freeze->created_wall_ms < wall_ms;
+    return freeze != nullptr && freeze->created_wall_ms < wall_ms;
 }
 
 uint64_t freeze_end_ms(const struct lock_table *table, const struct table_freeze *freeze)
@@ -220,12 +220,12 @@ const char *freeze_image_bad_field(const struct freeze_image *image)
     if (image->reason.len < 1 || image->reason.len > LIMIT_REASON_BYTES) {
         return "reason";
     }
-    return image->ttl_ms < 1 || image->ttl_ms > LIMIT_FREEZE_MS ? "ttl_ms" : NULL;
+    return image->ttl_ms < 1 || image->ttl_ms > LIMIT_FREEZE_MS ? "ttl_ms" : nullptr;
 }
 
 bool freeze_image_is_sound(const struct freeze_image *image, const struct table_image *numbers)
 {
-    return freeze_image_bad_field(image) == NULL && image->deadline_ms > numbers->now_ms &&
+    return freeze_image_bad_field(image) == nullptr && image->deadline_ms > numbers->now_ms &&
            image->deadline_ms <= numbers->now_ms + image->ttl_ms && image->deadline_ms >= image->ttl_ms &&
            table_wall_is_sound(image->created_wall_ms) && wall_end_is_sound(numbers, image->end_wall_ms);
 }
@@ -271,7 +271,7 @@ static const struct table_freeze *store(struct lock_table *table, const struct f
     struct table_freeze *freeze = freeze_new(table, image);
     struct table_freeze *before = freezes_find(table, image->scope);
     uint64_t bytes = freeze_image_count_bytes(image);
-    if (before != NULL) {
+    if (before != nullptr) {
         freezes_remove(table, before);
     }
     CHECK(ordered_insert(&table->freezes.by_scope, (uintptr_t)freeze));
@@ -308,19 +308,19 @@ static struct table_freeze *first_of(const struct ordered *set)
 {
     struct ordered_cursor at = ordered_first(set);
     uint64_t address;
-    return ordered_next(&at, &address) ? freeze_at(address) : NULL;
+    return ordered_next(&at, &address) ? freeze_at(address) : nullptr;
 }
 
 uint64_t freezes_next_ms(const struct lock_table *table)
 {
     const struct table_freeze *first = first_of(&table->freezes.by_deadline);
-    return first == NULL ? SCHEDULE_NEVER_MS : first->deadline_ms;
+    return first == nullptr ? SCHEDULE_NEVER_MS : first->deadline_ms;
 }
 
 bool freezes_have_ended_by(const struct lock_table *table, int64_t wall_ms)
 {
     const struct table_freeze *first = first_of(&table->freezes.by_wall_end);
-    return first != NULL && first->end_wall_ms <= wall_ms;
+    return first != nullptr && first->end_wall_ms <= wall_ms;
 }
 
 static void end_first_of(struct lock_table *table, const struct ordered *set)
@@ -361,9 +361,9 @@ void freezes_force(struct lock_table *table, const struct freeze_image *image)
 {
     struct freeze_image forced = *image;
     const struct table_freeze *before = freezes_find(table, image->scope);
-    if (before == NULL && table->freezes.by_scope.count >= LIMIT_FREEZES) {
+    if (before == nullptr && table->freezes.by_scope.count >= LIMIT_FREEZES) {
         freezes_remove(table, first_of(&table->freezes.by_deadline));
-    } else if (before != NULL && freeze_end_ms(table, before) > image->deadline_ms) {
+    } else if (before != nullptr && freeze_end_ms(table, before) > image->deadline_ms) {
         forced.deadline_ms = before->deadline_ms;
         forced.ttl_ms = before->ttl_ms;
     }
@@ -384,13 +384,13 @@ bool freezes_next(struct ordered_cursor *at, struct freeze_image *image)
 
 bool lock_table_is_frozen(struct lock_table *table, struct slice schedule_id)
 {
-    return freezes_find_over(table, schedule_id) != NULL;
+    return freezes_find_over(table, schedule_id) != nullptr;
 }
 
 bool lock_table_freeze_of(struct lock_table *table, struct slice scope, struct freeze_view *view)
 {
     const struct table_freeze *freeze = freezes_find(table, scope);
-    if (freeze == NULL) {
+    if (freeze == nullptr) {
         return false;
     }
     *view = freeze_view_of(table, freeze);

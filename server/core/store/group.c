@@ -79,8 +79,8 @@ static const struct ordered_order order_of_grants = {.compare = compare_grants, 
 
 void groups_open(struct lock_table *table)
 {
-    ordered_init(&table->groups.by_name, &order_of_names, NULL);
-    ordered_init(&table->groups.grants, &order_of_grants, NULL);
+    ordered_init(&table->groups.by_name, &order_of_names, nullptr);
+    ordered_init(&table->groups.grants, &order_of_grants, nullptr);
 }
 
 void groups_close(struct lock_table *table)
@@ -100,7 +100,7 @@ void groups_close(struct lock_table *table)
 struct table_group *groups_find(const struct lock_table *table, struct slice name)
 {
     uint64_t address;
-    return ordered_find(&table->groups.by_name, &name, &address) ? group_at(address) : NULL;
+    return ordered_find(&table->groups.by_name, &name, &address) ? group_at(address) : nullptr;
 }
 
 struct group_image group_image_of(const struct table_group *group)
@@ -131,8 +131,8 @@ uint64_t group_image_count_bytes(const struct group_image *image)
 static void insert_group(struct lock_table *table, const struct group_image *image, struct group_use *use)
 {
     struct table_group *group = table_block_new(table, offsetof(struct table_group, name) + image->name.len);
-    group->use = use != NULL ? use : calloc(1, sizeof *use);
-    CHECK(group->use != NULL);
+    group->use = use != nullptr ? use : calloc(1, sizeof *use);
+    CHECK(group->use != nullptr);
     group->slots = image->slots;
     group->is_implicit = image->is_implicit;
     group->name_len = (uint16_t)image->name.len;
@@ -152,7 +152,7 @@ static void remove_group(struct lock_table *table, struct table_group *group)
 
 void groups_add(struct lock_table *table, const struct group_image *image)
 {
-    insert_group(table, image, NULL);
+    insert_group(table, image, nullptr);
 }
 
 void groups_replace(struct lock_table *table, struct table_group *group, const struct group_image *image)
@@ -173,7 +173,7 @@ void groups_remove(struct lock_table *table, struct table_group *group)
 static struct group_use *use_of(const struct lock_table *table, struct slice name)
 {
     const struct table_group *group = groups_find(table, name);
-    CHECK(group != NULL);
+    CHECK(group != nullptr);
     return group->use;
 }
 
@@ -192,7 +192,7 @@ void groups_add_grant(struct lock_table *table, const struct group_share *share)
     }
     struct group_use *use = use_of(table, share->group);
     struct group_grant *grant = malloc(sizeof *grant);
-    CHECK(grant != NULL);
+    CHECK(grant != nullptr);
     *grant = (struct group_grant){.use = use, .token = share->token, .slot = share->slot};
     CHECK(ordered_insert(&table->groups.grants, (uintptr_t)grant));
     use->held++;
@@ -231,13 +231,13 @@ bool groups_are_there(const struct lock_table *table, const struct schedule_imag
 {
     const struct slice of_policy = image->has_policy ? image->policy.policy.group : (struct slice){0};
     const struct slice declared = image->rolling.constraints.group;
-    if ((slice_is_present(of_policy) && groups_find(table, of_policy) == NULL) ||
-        (slice_is_present(declared) && groups_find(table, declared) == NULL)) {
+    if ((slice_is_present(of_policy) && groups_find(table, of_policy) == nullptr) ||
+        (slice_is_present(declared) && groups_find(table, declared) == nullptr)) {
         return false;
     }
     for (size_t i = 0; i < image->n_grants; i++) {
         const struct slice name = image->grants[i].group;
-        if (slice_is_present(name) && groups_find(table, name) == NULL) {
+        if (slice_is_present(name) && groups_find(table, name) == nullptr) {
             return false;
         }
     }
@@ -281,7 +281,7 @@ void outcome_set_group(struct outcome *outcome, const struct table_group *group)
 void outcome_add_group_holder(struct outcome *outcome, struct lock_table *table, uint64_t token)
 {
     const struct grant_image *grant = draft_find_grant(&table->other, token);
-    CHECK(grant != NULL);
+    CHECK(grant != nullptr);
     struct grant_view *view = &table->outcome_holders[outcome->n_holders++];
     *view = grant_view_of(table, &table->other, grant);
     view->metadata = (struct slice){0};
@@ -292,7 +292,7 @@ void outcome_set_group_holders(struct outcome *outcome, struct lock_table *table
 {
     const struct group_grant probe = {.use = group->use};
     /* The schedule that is unpacked in `table->other`. Consecutive grants often belong to the same schedule. */
-    const struct table_handle *unpacked = NULL;
+    const struct table_handle *unpacked = nullptr;
     struct ordered_cursor at = ordered_seek(&table->groups.grants, &probe);
     uint64_t address;
     outcome_set_group(outcome, group);
@@ -321,7 +321,7 @@ bool groups_next(struct ordered_cursor *at, struct group_image *image)
 bool lock_table_group(struct lock_table *table, struct slice name, struct group_view *view)
 {
     const struct table_group *group = groups_find(table, name);
-    if (group == NULL) {
+    if (group == nullptr) {
         return false;
     }
     *view = group_view_of(group);
@@ -391,14 +391,14 @@ static size_t collect_policies(const struct lock_table *table, const struct grou
     static_assert(sizeof(struct schedule_glance) < 16u * 1024u, "it is small enough for the stack");
     size_t n = 0;
     struct table_cursor at;
-    for (const struct table_handle *handle = table_first(table, &at); handle != NULL; handle = table_next(&at)) {
+    for (const struct table_handle *handle = table_first(table, &at); handle != nullptr; handle = table_next(&at)) {
         struct schedule_glance glance;
         schedule_glance(table_schedule(table, handle), &glance);
         if (slice_is_present(glance.head.policy_group)) {
             uses[n++] = use_of(table, glance.head.policy_group);
         }
         const struct pool_entry *entry = pools_find(table, schedule_id(table_schedule(table, handle)));
-        if (entry != NULL && slice_is_present(entry->rolling.constraints.group)) {
+        if (entry != nullptr && slice_is_present(entry->rolling.constraints.group)) {
             uses[n++] = use_of(table, entry->rolling.constraints.group);
         }
     }
@@ -431,10 +431,10 @@ static uint64_t check_grants(const struct lock_table *table, const struct table_
     uint64_t held = 0;
     while (ordered_next(&at, &address) && grant_at(address)->use == group->use) {
         const struct table_handle *handle = table_handle(table, grant_at(address)->slot);
-        CHECK(table_schedule(table, handle) != NULL);
+        CHECK(table_schedule(table, handle) != nullptr);
         schedule_unpack(table_schedule(table, handle), draft);
         const struct grant_image *grant = draft_find_grant(draft, grant_at(address)->token);
-        CHECK(grant != NULL && slice_equal(grant->group, group_name(group)));
+        CHECK(grant != nullptr && slice_equal(grant->group, group_name(group)));
         held++;
     }
     return held;
@@ -445,7 +445,7 @@ uint64_t groups_check(const struct lock_table *table)
     const struct table_groups *groups = &table->groups;
     struct schedule_draft *draft = malloc(sizeof *draft);
     const struct group_use **uses = malloc((2 * table->n_schedules + 1) * sizeof(const struct group_use *));
-    CHECK(draft != NULL && uses != NULL);
+    CHECK(draft != nullptr && uses != nullptr);
     ordered_check(&groups->by_name);
     ordered_check(&groups->grants);
     CHECK(groups->by_name.count <= LIMIT_GROUPS);

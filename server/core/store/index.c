@@ -114,11 +114,11 @@ void index_open(struct lock_table *table)
     ordered_init(&index->timetables, &order_of_ids, table);
     ordered_init(&index->triggered, &order_of_ids, table);
     ordered_init(&index->notifiers, &order_of_ids, table);
-    ordered_init(&index->due, &order_of_dues, NULL);
+    ordered_init(&index->due, &order_of_dues, nullptr);
     ordered_init(&index->holdings, &order_of_holdings, table);
     index->holder_seed = (uintptr_t)table;
     index->recent = calloc(RECENT_IDS, sizeof *index->recent);
-    CHECK(index->recent != NULL);
+    CHECK(index->recent != nullptr);
 }
 
 void index_close(struct lock_table *table)
@@ -140,7 +140,7 @@ void index_close(struct lock_table *table)
 static struct slice holder_of(const struct schedule_image *image, uint64_t token)
 {
     const struct run_image *run = schedule_image_find_run(image, token);
-    CHECK(run != NULL);
+    CHECK(run != nullptr);
     return run->holder;
 }
 
@@ -183,7 +183,7 @@ static struct slice former_holder_of(struct change *change, uint64_t token)
 {
     struct schedule_draft *before = &change->table->other;
     const struct run_image *run = schedule_image_find_run(change->image, token);
-    if (run != NULL) {
+    if (run != nullptr) {
         return run->holder;
     }
     if (!change->is_unpacked) {
@@ -240,7 +240,7 @@ static struct slice group_of_policy(const struct schedule_image *image)
 static void update_timetable(struct table_index *index, uint32_t slot, const struct schedule_head *before,
                              const struct schedule_image *image)
 {
-    bool has_timetable = image != NULL && image->has_timetable;
+    bool has_timetable = image != nullptr && image->has_timetable;
     if (!before->has_timetable && !has_timetable) {
         return;
     }
@@ -311,7 +311,7 @@ void index_remove(struct lock_table *table, const struct table_handle *handle)
     CHECK(before.head.n_grants == 0);
     update_set(&table->index.policies, handle->slot, before.head.has_policy, false);
     groups_change_policy(table, before.head.policy_group, (struct slice){0});
-    update_timetable(&table->index, handle->slot, &before.head, NULL);
+    update_timetable(&table->index, handle->slot, &before.head, nullptr);
     (void)ordered_remove(&table->index.notifiers, handle->slot);
     CHECK(ordered_remove(&table->index.by_id, handle->slot));
 }
@@ -321,13 +321,13 @@ void index_remove(struct lock_table *table, const struct table_handle *handle)
 struct table_handle *table_find(const struct lock_table *table, struct slice id)
 {
     uint32_t *recent = &table->index.recent[checksum_64(id.base, id.len) % RECENT_IDS];
-    const struct schedule *cached = *recent == 0 ? NULL : table_schedule_at(table, *recent - 1);
-    if (cached != NULL && slice_equal(schedule_id(cached), id)) {
+    const struct schedule *cached = *recent == 0 ? nullptr : table_schedule_at(table, *recent - 1);
+    if (cached != nullptr && slice_equal(schedule_id(cached), id)) {
         return table_handle(table, *recent - 1);
     }
     uint64_t slot;
     if (!ordered_find(&table->index.by_id, &id, &slot)) {
-        return NULL;
+        return nullptr;
     }
     *recent = (uint32_t)slot + 1;
     return table_handle(table, (uint32_t)slot);
@@ -336,13 +336,13 @@ struct table_handle *table_find(const struct lock_table *table, struct slice id)
 uint64_t lock_table_schedule_cost(const struct lock_table *table, struct slice id)
 {
     const struct table_handle *handle = table_find(table, id);
-    const struct schedule *schedule = handle == NULL ? NULL : table_schedule(table, handle);
+    const struct schedule *schedule = handle == nullptr ? nullptr : table_schedule(table, handle);
     /* Costs are measured in bytes to unpack, and one look-up in an index counts as `lookup_cost` bytes. Finding the
      * schedule's freezes takes one look-up for each prefix length in use, so about as many as the id has bytes or the
      * table has freezes, whichever is less. */
     const uint64_t lookup_cost = 512;
     uint64_t lookups = table->freezes.by_scope.count < id.len ? table->freezes.by_scope.count : id.len;
-    return lookups * lookup_cost + (schedule == NULL ? 0 : (uint64_t)schedule->counted_bytes + schedule->packed_len);
+    return lookups * lookup_cost + (schedule == nullptr ? 0 : (uint64_t)schedule->counted_bytes + schedule->packed_len);
 }
 
 static uint64_t count_prefix(const struct ordered *set, struct slice prefix)
@@ -374,14 +374,14 @@ bool table_quota_is_reached(const struct lock_table *table, struct slice prefixe
 struct table_handle *table_find_timetable(const struct lock_table *table, struct slice id)
 {
     uint64_t slot;
-    return ordered_find(&table->index.timetables, &id, &slot) ? table_handle(table, (uint32_t)slot) : NULL;
+    return ordered_find(&table->index.timetables, &id, &slot) ? table_handle(table, (uint32_t)slot) : nullptr;
 }
 
 struct table_handle *table_next_due(const struct lock_table *table, uint64_t *position)
 {
     const uint64_t first = *position + 1;
     struct ordered_cursor at = ordered_seek(&table->index.due, &first);
-    return ordered_next(&at, position) ? table_handle(table, (uint32_t)(*position & HOLDING_SLOT_MASK)) : NULL;
+    return ordered_next(&at, position) ? table_handle(table, (uint32_t)(*position & HOLDING_SLOT_MASK)) : nullptr;
 }
 
 void table_seek_timetables(const struct lock_table *table, struct slice id, bool only_triggered,
@@ -420,11 +420,11 @@ struct table_handle *table_next(struct table_cursor *cursor)
 {
     uint64_t value;
     if (!ordered_next(&cursor->at, &value)) {
-        return NULL;
+        return nullptr;
     }
     if (cursor->is_of_holder) {
         if (value >> HOLDING_SLOT_BITS != cursor->holder_hash) {
-            return NULL;
+            return nullptr;
         }
         value &= HOLDING_SLOT_MASK;
     }
@@ -471,7 +471,7 @@ static void check_timetables(const struct lock_table *table, struct schedule_dra
     struct ordered_cursor triggered = ordered_first(&index->triggered);
     struct table_cursor at;
     uint64_t value;
-    for (const struct table_handle *handle = table_first(table, &at); handle != NULL; handle = table_next(&at)) {
+    for (const struct table_handle *handle = table_first(table, &at); handle != nullptr; handle = table_next(&at)) {
         struct schedule_glance glance;
         schedule_glance(table_schedule(table, handle), &glance);
         check_in_set(&timetables, handle->slot, glance.head.has_timetable);
@@ -492,7 +492,7 @@ void index_check(const struct lock_table *table)
 {
     const struct table_index *index = &table->index;
     struct schedule_draft *draft = malloc(sizeof *draft);
-    CHECK(draft != NULL);
+    CHECK(draft != nullptr);
     ordered_check(&index->by_id);
     ordered_check(&index->live);
     ordered_check(&index->policies);
@@ -502,7 +502,7 @@ void index_check(const struct lock_table *table)
     struct table_cursor at;
     uint64_t left_over;
     uint64_t n_holdings = 0;
-    for (const struct table_handle *handle = table_first(table, &at); handle != NULL; handle = table_next(&at)) {
+    for (const struct table_handle *handle = table_first(table, &at); handle != nullptr; handle = table_next(&at)) {
         struct schedule_glance glance;
         schedule_glance(table_schedule(table, handle), &glance);
         check_in_set(&live, handle->slot, glance.head.n_grants > 0);

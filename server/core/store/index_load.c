@@ -49,7 +49,7 @@ static void sort_schedules(struct loaded_schedule *schedules, size_t n)
 static struct loaded_schedule *list_schedules(const struct lock_table *table, uint32_t n)
 {
     struct loaded_schedule *schedules = calloc(n, sizeof *schedules);
-    CHECK(schedules != NULL);
+    CHECK(schedules != nullptr);
     for (uint32_t slot = 0; slot < n; slot++) {
         schedules[slot] = (struct loaded_schedule){.schedule = table_schedule_at(table, slot), .slot = slot};
     }
@@ -128,7 +128,7 @@ enum error index_load(struct lock_table *table)
     }
     struct loaded_schedule *schedules = list_schedules(table, n);
     struct loaded_grant *grants = calloc(table->held + 1, sizeof *grants);
-    CHECK(grants != NULL);
+    CHECK(grants != nullptr);
     enum error error = add_schedules(table, schedules, n, grants);
     free(schedules); /* freed early, so that the holder index can reuse the memory */
     if (error == ERROR_NONE) {

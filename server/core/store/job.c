@@ -12,7 +12,7 @@ static const struct constraints *first_constraints(const struct lock_table *tabl
 {
     static const struct constraints empty = {0};
     const struct pool_mark *mark = pool_first(table, pool, 0);
-    return mark == NULL ? &empty : &mark->entry->rolling.constraints;
+    return mark == nullptr ? &empty : &mark->entry->rolling.constraints;
 }
 
 uint64_t job_longest_turn_pause_ms(const struct lock_table *table, struct pool pauses)
@@ -62,7 +62,7 @@ static void take_fewer_failures(const struct lock_table *table, struct constrain
 static uint64_t key_of_binding(const struct lock_table *table, struct slice job)
 {
     const struct pool_mark *first = pool_first(table, pool_of(POOL_UNDRAINED, job), 0);
-    return table->numbers.rules_version >= RULES_VERSION_PARENTS && first != NULL && first->value == 0;
+    return table->numbers.rules_version >= RULES_VERSION_PARENTS && first != nullptr && first->value == 0;
 }
 
 struct constraints job_constraints(const struct lock_table *table, struct slice job, const struct constraints *own)
@@ -98,8 +98,8 @@ struct constraints job_constraints(const struct lock_table *table, struct slice 
 
 bool job_policy(const struct lock_table *table, struct slice job, struct policy *policy)
 {
-    const struct table_handle *handle = slice_is_present(job) ? table_find(table, job) : NULL;
-    if (handle != NULL && schedule_policy(table_schedule(table, handle), policy)) {
+    const struct table_handle *handle = slice_is_present(job) ? table_find(table, job) : nullptr;
+    if (handle != nullptr && schedule_policy(table_schedule(table, handle), policy)) {
         return true;
     }
     *policy = table->draft.image.policy.policy;
@@ -129,7 +129,7 @@ uint64_t job_count_grants(const struct lock_table *table, struct slice job)
 {
     uint64_t n = pool_count(table, pool_of(POOL_GRANT, job), 0);
     const struct table_handle *plain = table_find(table, job);
-    if (plain != NULL) {
+    if (plain != nullptr) {
         struct schedule_glance glance;
         schedule_glance(table_schedule(table, plain), &glance);
         n += glance.head.n_grants;
@@ -139,17 +139,17 @@ uint64_t job_count_grants(const struct lock_table *table, struct slice job)
 
 bool job_runs_only_on_participants(const struct lock_table *table, struct slice job)
 {
-    if (pool_first(table, pool_of(POOL_TIMED, job), 0) == NULL) {
+    if (pool_first(table, pool_of(POOL_TIMED, job), 0) == nullptr) {
         return false;
     }
     struct listing_cursor lists = job_lists_seek(table, job);
-    return job_lists_next(&lists) == NULL;
+    return job_lists_next(&lists) == nullptr;
 }
 
 bool job_has_agent_up(const struct lock_table *table, struct slice schedule_id)
 {
     struct listing_cursor lists = job_lists_seek(table, schedule_id);
-    for (const struct job_list *list; (list = job_lists_next(&lists)) != NULL;) {
+    for (const struct job_list *list; (list = job_lists_next(&lists)) != nullptr;) {
         if (list->n_up > 0) {
             return true;
         }
@@ -161,7 +161,7 @@ bool job_participant_is_drained(const struct lock_table *table)
 {
     const struct schedule_image *image = &table->draft.image;
     return image->rolling.participation != PARTICIPATION_NONE &&
-           drains_find(table, participant_host(image->id, schedule_job(image))) != NULL;
+           drains_find(table, participant_host(image->id, schedule_job(image))) != nullptr;
 }
 
 /* ---- iteration over a job's schedules ---- */
@@ -173,8 +173,8 @@ struct job_walk job_walk_begin(struct slice job)
 
 struct table_handle *job_walk_next(struct lock_table *table, struct job_walk *walk)
 {
-    struct table_handle *plain = walk->has_begun ? NULL : table_open_draft(table, walk->named.pool.name);
+    struct table_handle *plain = walk->has_begun ? nullptr : table_open_draft(table, walk->named.pool.name);
     walk->has_begun = true;
-    const struct pool_entry *entry = plain != NULL ? NULL : pool_walk_next(table, &walk->named);
-    return entry == NULL ? plain : table_open_draft(table, entry->id);
+    const struct pool_entry *entry = plain != nullptr ? nullptr : pool_walk_next(table, &walk->named);
+    return entry == nullptr ? plain : table_open_draft(table, entry->id);
 }

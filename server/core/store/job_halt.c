@@ -7,7 +7,7 @@
 static bool has_failed(const struct lock_table *table, struct pool halts, struct slice holder)
 {
     struct pool_cursor at = pool_seek(table, halts, 0);
-    for (const struct pool_mark *mark; slice_is_present(holder) && (mark = pool_next(&at)) != NULL;) {
+    for (const struct pool_mark *mark; slice_is_present(holder) && (mark = pool_next(&at)) != nullptr;) {
         if (slice_equal(mark->entry->rolling.halt.holder, holder)) {
             return true;
         }
@@ -28,7 +28,7 @@ static const struct pool_mark *find_absent(const struct lock_table *table, struc
 {
     struct pool_cursor at = pool_seek(table, absent, 0);
     const struct pool_mark *mark = pool_next(&at);
-    while (mark != NULL && slice_equal(mark->entry->host, holder)) {
+    while (mark != nullptr && slice_equal(mark->entry->host, holder)) {
         mark = pool_next(&at);
     }
     return mark;
@@ -39,17 +39,17 @@ static const struct pool_mark *find_absent(const struct lock_table *table, struc
 static const struct pool_mark *find_any(const struct lock_table *table, struct pool halts, struct pool absent,
                                         struct slice holder)
 {
-    const struct pool_mark *failed = has_failed(table, halts, holder) ? NULL : pool_first(table, halts, 0);
+    const struct pool_mark *failed = has_failed(table, halts, holder) ? nullptr : pool_first(table, halts, 0);
     const struct pool_mark *down = find_absent(table, absent, holder);
-    return failed != NULL ? failed : down != NULL && down->value == 0 ? down : NULL;
+    return failed != nullptr ? failed : down != nullptr && down->value == 0 ? down : nullptr;
 }
 
 static const struct pool_mark *find_in_version_5(const struct lock_table *table, struct slice job,
                                                  const struct constraints *in_force, struct slice holder)
 {
-    const struct pool absent = pool_of(POOL_ABSENT, in_force->halts ? job : slice_of(NULL));
+    const struct pool absent = pool_of(POOL_ABSENT, in_force->halts ? job : slice_of(nullptr));
     const struct pool_mark *mark = find_any(table, pool_of(POOL_HALT, job), absent, holder);
-    return mark != NULL ? mark
+    return mark != nullptr ? mark
                         : find_any(table, pool_of(POOL_GROUP_HALT, in_force->group),
                                    pool_of(POOL_GROUP_ABSENT, in_force->group), holder);
 }
@@ -60,8 +60,8 @@ static const struct pool_mark *find_in_version_5(const struct lock_table *table,
  * and so is evidently up. The caller therefore leaves it out when counting absent hosts. */
 static bool is_only_absent(const struct lock_table *table, struct slice job, struct slice holder)
 {
-    const struct pool_entry *entry = slice_is_present(holder) ? pools_find_participant(table, job, holder) : NULL;
-    return entry != NULL && entry->is_absent && entry->rolling.halt.token == 0;
+    const struct pool_entry *entry = slice_is_present(holder) ? pools_find_participant(table, job, holder) : nullptr;
+    return entry != nullptr && entry->is_absent && entry->rolling.halt.token == 0;
 }
 
 /* Whether failed hosts do not halt the job, because its participants have `on_error: continue`. Always false before
@@ -70,7 +70,7 @@ static bool is_only_absent(const struct lock_table *table, struct slice job, str
 static bool continues_on_error(const struct lock_table *table, struct slice job, const struct constraints *in_force)
 {
     return table->numbers.rules_version >= RULES_VERSION_CONTINUE && !in_force->halts &&
-           pool_first(table, pool_of(POOL_PARTICIPANT, job), 0) != NULL;
+           pool_first(table, pool_of(POOL_PARTICIPANT, job), 0) != nullptr;
 }
 
 static bool exceeds_max_failures(const struct lock_table *table, struct slice job, const struct constraints *in_force,
@@ -94,14 +94,14 @@ static bool is_halted_for(const struct lock_table *table, struct slice job, stru
 
 bool job_is_halted(const struct lock_table *table, struct slice job)
 {
-    return is_halted_for(table, job, slice_of(NULL));
+    return is_halted_for(table, job, slice_of(nullptr));
 }
 
 bool job_tolerates_failure(const struct lock_table *table, struct slice job, struct slice schedule_id)
 {
     const struct constraints in_force = job_constraints(table, job, &(struct constraints){0});
     const struct pool_entry *entry = pools_find(table, schedule_id);
-    bool is_counted = entry != NULL && (entry->is_absent || entry->rolling.halt.token != 0);
+    bool is_counted = entry != nullptr && (entry->is_absent || entry->rolling.halt.token != 0);
     return pool_count(table, pool_of(POOL_OUT, job), 0) + (is_counted ? 0 : 1) <= job_max_failures(table, &in_force);
 }
 
@@ -112,7 +112,7 @@ static const struct pool_mark *find_in_job(const struct lock_table *table, struc
 {
     const struct pool halts = pool_of(POOL_HALT, job);
     if (!exceeds_max_failures(table, job, in_force, holder) || has_failed(table, halts, holder)) {
-        return NULL;
+        return nullptr;
     }
     return pool_count(table, halts, 0) > job_max_failures(table, in_force)
                ? pool_first(table, halts, 0)
@@ -127,7 +127,7 @@ static const struct pool_mark *find_in_group(const struct lock_table *table, str
 {
     struct slice cleared = own_job;
     struct pool_cursor at = pool_seek(table, pool, 0);
-    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != nullptr;) {
         const struct slice job = mark->entry->job;
         if (slice_equal(job, cleared) || slice_equal(job, own_job) ||
             (slice_is_present(holder) && slice_equal(mark->entry->host, holder))) {
@@ -138,7 +138,7 @@ static const struct pool_mark *find_in_group(const struct lock_table *table, str
         }
         cleared = job;
     }
-    return NULL;
+    return nullptr;
 }
 
 static const struct pool_mark *find_in_version_6(const struct lock_table *table, struct slice job,
@@ -146,12 +146,12 @@ static const struct pool_mark *find_in_version_6(const struct lock_table *table,
 {
     const struct pool group_halts = pool_of(POOL_GROUP_HALT, in_force->group);
     const struct pool_mark *mark = find_in_job(table, job, in_force, holder);
-    if (mark != NULL || !slice_is_present(in_force->group)) {
+    if (mark != nullptr || !slice_is_present(in_force->group)) {
         return mark;
     }
     mark = find_in_group(table, group_halts, job, holder);
-    mark = mark != NULL ? mark : find_in_group(table, pool_of(POOL_GROUP_ABSENT, in_force->group), job, holder);
-    return mark != NULL && has_failed(table, group_halts, holder) ? NULL : mark;
+    mark = mark != nullptr ? mark : find_in_group(table, pool_of(POOL_GROUP_ABSENT, in_force->group), job, holder);
+    return mark != nullptr && has_failed(table, group_halts, holder) ? nullptr : mark;
 }
 
 struct job_halt job_find_halt(const struct lock_table *table, struct slice job, const struct constraints *in_force,
@@ -163,5 +163,5 @@ struct job_halt job_find_halt(const struct lock_table *table, struct slice job, 
     const struct pool_mark *mark = table->numbers.rules_version >= RULES_VERSION_ROUNDS
                                        ? find_in_version_6(table, job, in_force, holder)
                                        : find_in_version_5(table, job, in_force, holder);
-    return mark != NULL ? halt_by(mark) : (struct job_halt){0};
+    return mark != nullptr ? halt_by(mark) : (struct job_halt){0};
 }

@@ -50,8 +50,8 @@ void job_lists_open(struct lock_table *table)
 {
     static const struct ordered_order lists = {.compare = compare_hashes, .compare_probe = compare_hash_probe};
     static const struct ordered_order listings = {.compare = compare_listings, .compare_probe = compare_id_probe};
-    ordered_init(&table->fleet.lists, &lists, NULL);
-    ordered_init(&table->fleet.listings, &listings, NULL);
+    ordered_init(&table->fleet.lists, &lists, nullptr);
+    ordered_init(&table->fleet.listings, &listings, nullptr);
 }
 
 /* ---- one list ---- */
@@ -135,7 +135,7 @@ uint64_t job_list_count_bytes(const struct job_list_image *image, size_t n_jobs)
 struct job_list *job_lists_find(const struct lock_table *table, uint64_t hash)
 {
     uint64_t address;
-    return ordered_find(&table->fleet.lists, &hash, &address) ? list_at(address) : NULL;
+    return ordered_find(&table->fleet.lists, &hash, &address) ? list_at(address) : nullptr;
 }
 
 struct job_list *job_lists_add(struct lock_table *table, const struct job_list_image *image)
@@ -181,11 +181,11 @@ struct job_list *job_lists_next(struct listing_cursor *cursor)
     uint64_t address;
     return ordered_next(&cursor->at, &address) && slice_equal(listing_at(address)->id, cursor->id)
                ? listing_at(address)->list
-               : NULL;
+               : nullptr;
 }
 
 struct job_list *job_lists_next_of_all(struct ordered_cursor *at)
 {
     uint64_t address;
-    return ordered_next(at, &address) ? list_at(address) : NULL;
+    return ordered_next(at, &address) ? list_at(address) : nullptr;
 }

@@ -18,7 +18,7 @@ static size_t position_of(const struct table_nodes *nodes, struct slice name)
 const struct node_image *nodes_find(const struct lock_table *table, struct slice name)
 {
     size_t i = position_of(&table->fleet.nodes, name);
-    return i < table->fleet.nodes.n ? &table->fleet.nodes.list[i]->image : NULL;
+    return i < table->fleet.nodes.n ? &table->fleet.nodes.list[i]->image : nullptr;
 }
 
 bool node_image_is_sound(const struct node_image *image)
@@ -68,11 +68,11 @@ void nodes_clear(struct lock_table *table)
 struct slice lock_table_node_host(const struct lock_table *table, struct slice node)
 {
     if (!slice_is_present(node) || agents_count_of(table, node) > 0 ||
-        pool_first(table, pool_of(POOL_HOST, node), 0) != NULL) {
+        pool_first(table, pool_of(POOL_HOST, node), 0) != nullptr) {
         return node;
     }
     const struct node_image *image = nodes_find(table, node);
-    return image != NULL && nodes_find(table, image->host) == NULL ? image->host : (struct slice){0};
+    return image != nullptr && nodes_find(table, image->host) == nullptr ? image->host : (struct slice){0};
 }
 
 struct slice lock_table_node_at(const struct lock_table *table, size_t position)

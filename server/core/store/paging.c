@@ -83,7 +83,7 @@ size_t lock_table_list_locks(struct lock_table *table, const struct list_query *
     } else {
         table_seek_live(table, name_page_begin(query), &at);
     }
-    for (struct table_handle *handle = table_next(&at); handle != NULL; handle = table_next(&at)) {
+    for (struct table_handle *handle = table_next(&at); handle != nullptr; handle = table_next(&at)) {
         if (!slice_begins(schedule_id(table_schedule(table, handle)), query->prefix) ||
             !page_add_schedule(&page, table_schedule(table, handle))) {
             break;
@@ -99,7 +99,7 @@ size_t lock_table_list_policies(struct lock_table *table, const struct list_quer
     struct name_page page = {.query = query};
     struct table_cursor at;
     table_seek_policies(table, name_page_begin(query), &at);
-    for (struct table_handle *handle = table_next(&at); handle != NULL; handle = table_next(&at)) {
+    for (struct table_handle *handle = table_next(&at); handle != nullptr; handle = table_next(&at)) {
         enum page_step step = name_page_look(&page, schedule_id(table_schedule(table, handle)));
         if (step == PAGE_END) {
             break;

@@ -92,8 +92,8 @@ void planned_pauses_open(struct lock_table *table)
 {
     static const struct ordered_order scopes = {.compare = order_by_scope, .compare_probe = probe_scope};
     static const struct ordered_order dues = {.compare = order_by_due};
-    ordered_init(&table->fleet.pauses, &scopes, NULL);
-    ordered_init(&table->fleet.pauses_by_due, &dues, NULL);
+    ordered_init(&table->fleet.pauses, &scopes, nullptr);
+    ordered_init(&table->fleet.pauses_by_due, &dues, nullptr);
 }
 
 void planned_pauses_close(struct lock_table *table)
@@ -105,7 +105,7 @@ void planned_pauses_close(struct lock_table *table)
 const struct planned_pause *planned_pauses_next(struct ordered_cursor *at)
 {
     uint64_t address;
-    return ordered_next(at, &address) ? &block_at(address)->pause : NULL;
+    return ordered_next(at, &address) ? &block_at(address)->pause : nullptr;
 }
 
 /* The scope's first plan that starts at `start_s` or later; NULL: none. */
@@ -114,13 +114,13 @@ static const struct planned_pause *find_from(const struct lock_table *table, str
     struct ordered_cursor at =
         ordered_seek(&table->fleet.pauses, &(struct planned_pause){.scope = scope, .start_s = start_s});
     const struct planned_pause *pause = planned_pauses_next(&at);
-    return pause != NULL && slice_equal(pause->scope, scope) ? pause : NULL;
+    return pause != nullptr && slice_equal(pause->scope, scope) ? pause : nullptr;
 }
 
 const struct planned_pause *planned_pauses_find(const struct lock_table *table, struct slice scope, int64_t start_s)
 {
     const struct planned_pause *pause = find_from(table, scope, start_s);
-    return pause != NULL && pause->start_s == start_s ? pause : NULL;
+    return pause != nullptr && pause->start_s == start_s ? pause : nullptr;
 }
 
 void planned_pauses_remove(struct lock_table *table, const struct planned_pause *pause)
@@ -144,7 +144,7 @@ static const struct planned_pause *store(struct lock_table *table, const struct 
     block->pause.actor = text_keep(block->texts + pause->scope.len, pause->actor);
     block->pause.reason = text_keep(block->texts + pause->scope.len + pause->actor.len, pause->reason);
     const struct planned_pause *before = planned_pauses_find(table, pause->scope, pause->start_s);
-    if (before != NULL) {
+    if (before != nullptr) {
         planned_pauses_remove(table, before);
     }
     CHECK(ordered_insert(&table->fleet.pauses, (uintptr_t)block));
@@ -179,7 +179,7 @@ static void begin(struct lock_table *table, const struct planned_pause *pause, i
                                  .deadline_ms = table->numbers.now_ms + ttl_ms,
                                  .created_wall_ms = created_wall_ms};
     const struct table_freeze *before = freezes_find(table, pause->scope);
-    if (before != NULL && !has_gap_before(pause, before)) {
+    if (before != nullptr && !has_gap_before(pause, before)) {
         if (freeze_end_ms(table, before) >= image.deadline_ms) {
             return;
         }
@@ -202,12 +202,12 @@ static const struct planned_pause *first_due(const struct lock_table *table, int
 {
     struct ordered_cursor at = ordered_first(&table->fleet.pauses_by_due);
     const struct planned_pause *pause = planned_pauses_next(&at);
-    return pause != NULL && due_ms(pause) <= wall_ms ? pause : NULL;
+    return pause != nullptr && due_ms(pause) <= wall_ms ? pause : nullptr;
 }
 
 bool planned_pauses_are_due(const struct lock_table *table, int64_t wall_ms)
 {
-    return table->fleet.pauses.count > 0 && first_due(table, wall_ms) != NULL;
+    return table->fleet.pauses.count > 0 && first_due(table, wall_ms) != nullptr;
 }
 
 /* Finds a plan that should begin slightly early, or returns NULL. A plan qualifies if the current log entry ends its
@@ -222,16 +222,16 @@ static const struct planned_pause *find_successor(const struct lock_table *table
             break;
         }
         const struct planned_pause *pause = find_from(table, freeze.scope, table->numbers.wall_ms / 1000 + 1);
-        if (pause != NULL && !pause->has_begun && due_ms(pause) <= table->numbers.wall_ms + DRIFT_MS) {
+        if (pause != nullptr && !pause->has_begun && due_ms(pause) <= table->numbers.wall_ms + DRIFT_MS) {
             return pause;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void begin_successors(struct lock_table *table, const struct ordered *freezes)
 {
-    for (const struct planned_pause *pause; (pause = find_successor(table, freezes)) != NULL;) {
+    for (const struct planned_pause *pause; (pause = find_successor(table, freezes)) != nullptr;) {
         begin(table, pause, created_ms(pause));
     }
 }
@@ -241,7 +241,7 @@ void planned_pauses_advance(struct lock_table *table)
     if (table->fleet.pauses.count == 0 || !table->numbers.wall_is_agreed) {
         return;
     }
-    for (const struct planned_pause *pause; (pause = first_due(table, table->numbers.wall_ms)) != NULL;) {
+    for (const struct planned_pause *pause; (pause = first_due(table, table->numbers.wall_ms)) != nullptr;) {
         if (planned_pause_end_ms(pause) <= table->numbers.wall_ms) {
             planned_pauses_remove(table, pause);
         } else {
@@ -258,7 +258,7 @@ void planned_pauses_advance(struct lock_table *table)
 static const struct planned_pause *find_begun_from(const struct lock_table *table, struct slice scope, int64_t start_s)
 {
     const struct planned_pause *pause = find_from(table, scope, start_s);
-    while (pause != NULL && !pause->has_begun) {
+    while (pause != nullptr && !pause->has_begun) {
         pause = find_from(table, scope, pause->start_s + 1);
     }
     return pause;
@@ -269,7 +269,7 @@ static const struct planned_pause *find_begun_from(const struct lock_table *tabl
  * instead. */
 void planned_pauses_begin_again(struct lock_table *table, struct slice scope)
 {
-    for (const struct planned_pause *pause = find_begun_from(table, scope, 0); pause != NULL;) {
+    for (const struct planned_pause *pause = find_begun_from(table, scope, 0); pause != nullptr;) {
         struct planned_pause pending = *pause;
         pending.has_begun = false;
         (void)store(table, &pending);
@@ -280,10 +280,10 @@ void planned_pauses_begin_again(struct lock_table *table, struct slice scope)
 
 void planned_pauses_drop_resumed(struct lock_table *table, struct slice scope)
 {
-    if (freezes_find(table, scope) != NULL) {
+    if (freezes_find(table, scope) != nullptr) {
         return;
     }
-    for (const struct planned_pause *pause; (pause = find_begun_from(table, scope, 0)) != NULL;) {
+    for (const struct planned_pause *pause; (pause = find_begun_from(table, scope, 0)) != nullptr;) {
         planned_pauses_remove(table, pause);
     }
 }
@@ -292,21 +292,21 @@ void planned_pauses_drop_resumed(struct lock_table *table, struct slice scope)
 
 bool planned_pauses_admit_scope(const struct lock_table *table, struct slice scope)
 {
-    if (freezes_find(table, scope) != NULL || find_from(table, scope, 0) != NULL) {
+    if (freezes_find(table, scope) != nullptr || find_from(table, scope, 0) != nullptr) {
         return true;
     }
     uint64_t n_scopes = table->freezes.by_scope.count;
     struct slice previous = slice_of("");
     struct ordered_cursor at = ordered_first(&table->fleet.pauses);
-    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != NULL; previous = pause->scope) {
-        n_scopes += !slice_equal(pause->scope, previous) && freezes_find(table, pause->scope) == NULL;
+    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != nullptr; previous = pause->scope) {
+        n_scopes += !slice_equal(pause->scope, previous) && freezes_find(table, pause->scope) == nullptr;
     }
     return n_scopes < LIMIT_FREEZES;
 }
 
 static bool has_room_for(const struct lock_table *table, const struct planned_pause *pause)
 {
-    bool is_new = planned_pauses_find(table, pause->scope, pause->start_s) == NULL;
+    bool is_new = planned_pauses_find(table, pause->scope, pause->start_s) == nullptr;
     return table->fleet.pauses.count + is_new <= LIMIT_PLANNED_PAUSES && table_has_room_for(table, count_bytes(pause));
 }
 
@@ -328,7 +328,7 @@ bool planned_pauses_put(struct lock_table *table, const struct planned_pause *pa
 static struct slice job_of(const struct lock_table *table, struct slice schedule_id)
 {
     const struct pool_entry *entry = pools_find(table, schedule_id);
-    return entry != NULL ? entry->job : schedule_id;
+    return entry != nullptr ? entry->job : schedule_id;
 }
 
 static bool scope_covers(struct slice scope, struct slice schedule_id, struct slice job)
@@ -344,19 +344,19 @@ static const struct planned_pause *find_pending_at(const struct lock_table *tabl
 {
     const struct slice job = job_of(table, schedule_id);
     struct ordered_cursor at = ordered_first(&table->fleet.pauses_by_due);
-    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != NULL && due_ms(pause) <= wall_ms;) {
+    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != nullptr && due_ms(pause) <= wall_ms;) {
         if (wall_ms < planned_pause_end_ms(pause) && scope_covers(pause->scope, schedule_id, job)) {
             return pause;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct planned_pause *planned_pauses_find_blocking(const struct lock_table *table, struct slice schedule_id,
                                                          int64_t instant_s)
 {
     const struct planned_pause *pause = find_pending_at(table, schedule_id, table_estimated_wall_ms(&table->numbers));
-    return pause != NULL ? pause : find_pending_at(table, schedule_id, instant_s * 1000);
+    return pause != nullptr ? pause : find_pending_at(table, schedule_id, instant_s * 1000);
 }
 
 size_t planned_pauses_list(const struct lock_table *table, struct slice schedule_id, bool includes_participants,
@@ -366,7 +366,7 @@ size_t planned_pauses_list(const struct lock_table *table, struct slice schedule
     struct ordered_cursor at = ordered_first(&table->fleet.pauses_by_due);
     size_t n = 0;
     for (const struct planned_pause *pause;
-         n < LIMIT_JOB_PLANNED_PAUSES && (pause = planned_pauses_next(&at)) != NULL;) {
+         n < LIMIT_JOB_PLANNED_PAUSES && (pause = planned_pauses_next(&at)) != nullptr;) {
         bool is_of_participants = includes_participants && planned_pause_is_of_participants(pause, schedule_id);
         if (!pause->has_begun && (is_of_participants || scope_covers(pause->scope, schedule_id, job))) {
             pauses[n++] = pause;
@@ -379,7 +379,7 @@ size_t planned_pauses_list(const struct lock_table *table, struct slice schedule
 
 bool planned_pauses_load(struct lock_table *table, const struct planned_pause *pause)
 {
-    bool is_valid = planned_pauses_find(table, pause->scope, pause->start_s) == NULL && has_room_for(table, pause);
+    bool is_valid = planned_pauses_find(table, pause->scope, pause->start_s) == nullptr && has_room_for(table, pause);
     if (is_valid) {
         (void)store(table, pause);
     }
@@ -393,7 +393,7 @@ uint64_t planned_pauses_check(const struct lock_table *table)
     CHECK(table->fleet.pauses.count == table->fleet.pauses_by_due.count);
     uint64_t bytes = 0;
     struct ordered_cursor at = ordered_first(&table->fleet.pauses);
-    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != NULL;) {
+    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != nullptr;) {
         bytes += count_bytes(pause);
     }
     return bytes;

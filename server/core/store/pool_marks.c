@@ -39,7 +39,7 @@ static const struct run_image *last_attempt(const struct schedule_image *image, 
             return &image->runs[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 uint64_t pool_rank_of_stage(uint32_t stage)
@@ -51,7 +51,7 @@ uint64_t pool_rank(const struct schedule_image *image, uint32_t stage)
 {
     const uint64_t latest = (UINT64_C(1) << RANK_TIME_BITS) - 1;
     const struct run_image *run = last_attempt(image, true);
-    uint64_t started = run == NULL ? 0 : run->granted_ms + 1;
+    uint64_t started = run == nullptr ? 0 : run->granted_ms + 1;
     return pool_rank_of_stage(stage) | (started < latest ? started : latest);
 }
 
@@ -59,7 +59,7 @@ bool participant_has_failed(const struct schedule_image *image)
 {
     const struct run_image *run = last_attempt(image, false);
     return image->rolling.halt.token != 0 ||
-           (run != NULL && !run_closes_occurrence(run) && run->token > image->rolling.waived_token);
+           (run != nullptr && !run_closes_occurrence(run) && run->token > image->rolling.waived_token);
 }
 
 /* ---- marks for the jobs that depend on this one ---- */
@@ -197,7 +197,7 @@ static void mark_participant(const struct lock_table *table, struct marking *mar
     const struct constraints *own = &entry->rolling.constraints;
     const struct agent_tally agents = marking->agents = agents_tally(table, entry->host, entry->id, (struct slice){0});
     bool is_rebooting = host_is_rebooting(table, entry->host);
-    entry->is_drained = drains_find(table, entry->host) != NULL;
+    entry->is_drained = drains_find(table, entry->host) != nullptr;
     entry->is_absent = agents.n_up == 0 && agents.n_down + agents.n_stopped > 0 && !entry->is_drained && !is_rebooting;
     mark_if(true, marking, pool_of(POOL_PARTICIPANT, own->job), 0);
     mark_if(true, marking, pool_of(POOL_JOINED, own->job), (uint64_t)entry->rolling.joined_wall_ms);
@@ -253,7 +253,7 @@ void pool_entry_mark(const struct lock_table *table, struct schedule_draft *draf
     if (marking.n > 0) {
         entry->n_marks = marking.n;
         entry->marks = malloc(marking.n * sizeof *entry->marks);
-        CHECK(entry->marks != NULL);
+        CHECK(entry->marks != nullptr);
         memcpy(entry->marks, marking.marks, marking.n * sizeof *entry->marks);
     }
 }

@@ -69,15 +69,15 @@ static struct pool_entry *entry_new(const struct lock_table *table, uint32_t slo
 {
     struct schedule_image *image = &draft->image;
     if (!rolling_is_used(&image->rolling)) {
-        return NULL;
+        return nullptr;
     }
     struct pool_entry *entry = malloc(sizeof *entry + image->id.len + rolling_text_bytes(&image->rolling));
-    CHECK(entry != NULL);
+    CHECK(entry != nullptr);
     *entry = (struct pool_entry){.rolling = image->rolling, .slot = slot};
     entry->id = text_keep(entry->texts, image->id);
     struct slice *texts[] = ROLLING_TEXTS(&entry->rolling);
     uint8_t *at = entry->texts + image->id.len;
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; at += texts[i++]->len) {
+    for (size_t i = 0; i < _Countof(texts); at += texts[i++]->len) {
         *texts[i] = text_keep(at, *texts[i]);
     }
     entry->host = participant_host(entry->id, entry->rolling.constraints.job);
@@ -88,7 +88,7 @@ static struct pool_entry *entry_new(const struct lock_table *table, uint32_t slo
 
 static void entry_free(struct pool_entry *entry)
 {
-    if (entry != NULL) {
+    if (entry != nullptr) {
         free(entry->marks);
         free(entry);
     }
@@ -100,8 +100,8 @@ void pools_open(struct lock_table *table)
 {
     static const struct ordered_order of_entries = {.compare = compare_entries, .compare_probe = compare_entry_probe};
     static const struct ordered_order of_marks = {.compare = compare_marks, .compare_probe = compare_mark_probe};
-    ordered_init(&table->pools.entries, &of_entries, NULL);
-    ordered_init(&table->pools.marks, &of_marks, NULL);
+    ordered_init(&table->pools.entries, &of_entries, nullptr);
+    ordered_init(&table->pools.marks, &of_marks, nullptr);
 }
 
 void pools_close(struct lock_table *table)
@@ -118,24 +118,24 @@ static struct pool_entry *entry_find(const struct lock_table *table, struct slic
 {
     uint64_t address;
     return !pools_are_empty(table) && ordered_find(&table->pools.entries, &schedule_id, &address) ? entry_at(address)
-                                                                                                  : NULL;
+                                                                                                  : nullptr;
 }
 
 static struct slice group_of(const struct pool_entry *entry)
 {
-    return entry == NULL ? slice_of(NULL) : entry->rolling.constraints.group;
+    return entry == nullptr ? slice_of(nullptr) : entry->rolling.constraints.group;
 }
 
 /* Removes and frees `before`, and inserts `entry`, each with its marks. Either may be NULL. */
 static void entry_replace(struct lock_table *table, struct pool_entry *before, const struct pool_entry *entry)
 {
     struct table_pools *pools = &table->pools;
-    for (size_t i = 0; before != NULL && i < before->n_marks; i++) {
+    for (size_t i = 0; before != nullptr && i < before->n_marks; i++) {
         CHECK(ordered_remove(&pools->marks, (uintptr_t)&before->marks[i]));
     }
-    CHECK(before == NULL || ordered_remove(&pools->entries, (uintptr_t)before));
-    CHECK(entry == NULL || ordered_insert(&pools->entries, (uintptr_t)entry));
-    for (size_t i = 0; entry != NULL && i < entry->n_marks; i++) {
+    CHECK(before == nullptr || ordered_remove(&pools->entries, (uintptr_t)before));
+    CHECK(entry == nullptr || ordered_insert(&pools->entries, (uintptr_t)entry));
+    for (size_t i = 0; entry != nullptr && i < entry->n_marks; i++) {
         CHECK(ordered_insert(&pools->marks, (uintptr_t)&entry->marks[i]));
     }
     groups_change_policy(table, group_of(before), group_of(entry));
@@ -146,13 +146,13 @@ void pools_update(struct lock_table *table, uint32_t slot, struct schedule_draft
 {
     struct pool_entry *before = entry_find(table, draft->image.id);
     const struct pool_entry *entry = entry_new(table, slot, draft);
-    bool had_reboot = before != NULL && before->has_reboot;
+    bool had_reboot = before != nullptr && before->has_reboot;
     entry_replace(table, before, entry);
-    if (entry != NULL && entry->has_reboot != had_reboot) {
+    if (entry != nullptr && entry->has_reboot != had_reboot) {
         const struct slice host = participant_host(draft->image.id, schedule_job(&draft->image));
         pools_update_host(table, host);
         struct ordered_cursor at = agents_seek(table, host);
-        for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != NULL;) {
+        for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != nullptr;) {
             status_cache_drop_agent(table, agent);
         }
     }
@@ -160,13 +160,13 @@ void pools_update(struct lock_table *table, uint32_t slot, struct schedule_draft
 
 void pools_remove(struct lock_table *table, struct slice schedule_id)
 {
-    entry_replace(table, entry_find(table, schedule_id), NULL);
+    entry_replace(table, entry_find(table, schedule_id), nullptr);
 }
 
 void pools_update_participant(struct lock_table *table, struct slice schedule_id)
 {
     struct pool_entry *before = entry_find(table, schedule_id);
-    if (before != NULL && before->rolling.participation != PARTICIPATION_NONE) {
+    if (before != nullptr && before->rolling.participation != PARTICIPATION_NONE) {
         status_cache_drop_slot(&table->status, before->slot);
         schedule_unpack(table_schedule_at(table, before->slot), &table->other);
         entry_replace(table, before, entry_new(table, before->slot, &table->other));
@@ -176,7 +176,7 @@ void pools_update_participant(struct lock_table *table, struct slice schedule_id
 void pools_update_host(struct lock_table *table, struct slice host)
 {
     struct pool_walk walk = {.pool = pool_of(POOL_HOST, host)};
-    for (const struct pool_entry *entry; (entry = pool_walk_next(table, &walk)) != NULL;) {
+    for (const struct pool_entry *entry; (entry = pool_walk_next(table, &walk)) != nullptr;) {
         pools_update_participant(table, entry->id);
     }
 }
@@ -196,7 +196,7 @@ const struct pool_entry *pools_find_after(const struct lock_table *table, struct
             return entry_at(address);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct pool_entry *pools_find_participant(const struct lock_table *table, struct slice job, struct slice host)
@@ -204,12 +204,12 @@ const struct pool_entry *pools_find_participant(const struct lock_table *table, 
     char id[2 * LIMIT_NAME_BYTES + 2];
     (void)snprintf(id, sizeof id, "%.*s@%.*s", SLICE_PRINT(job), SLICE_PRINT(host));
     const struct pool_entry *entry = entry_find(table, slice_of(id));
-    return entry != NULL && slice_equal(entry->job, job) ? entry : NULL;
+    return entry != nullptr && slice_equal(entry->job, job) ? entry : nullptr;
 }
 
 bool host_is_rebooting(const struct lock_table *table, struct slice host)
 {
-    return !pools_are_empty(table) && pool_first(table, pool_of(POOL_HOST_REBOOT, host), 0) != NULL;
+    return !pools_are_empty(table) && pool_first(table, pool_of(POOL_HOST_REBOOT, host), 0) != nullptr;
 }
 
 static struct pool_cursor cursor_at(const struct lock_table *table, const struct mark_key *key)
@@ -227,7 +227,7 @@ const struct pool_mark *pool_next(struct pool_cursor *cursor)
     uint64_t address;
     return ordered_next(&cursor->at, &address) && compare_pools(mark_at(address)->pool, cursor->pool) == 0
                ? mark_at(address)
-               : NULL;
+               : nullptr;
 }
 
 const struct pool_mark *pool_first(const struct lock_table *table, struct pool pool, uint64_t least_value)
@@ -246,7 +246,7 @@ const struct pool_mark *pools_first_from(const struct lock_table *table, struct 
 {
     struct pool_cursor cursor = pool_seek(table, pool, is_exclusive ? UINT64_MAX : 0);
     uint64_t address;
-    return ordered_next(&cursor.at, &address) && mark_at(address)->pool.kind == pool.kind ? mark_at(address) : NULL;
+    return ordered_next(&cursor.at, &address) && mark_at(address)->pool.kind == pool.kind ? mark_at(address) : nullptr;
 }
 
 const struct pool_entry *pool_walk_next(const struct lock_table *table, struct pool_walk *walk)
@@ -254,11 +254,11 @@ const struct pool_entry *pool_walk_next(const struct lock_table *table, struct p
     const struct mark_key last = {.pool = walk->pool, .id = {.base = walk->last, .len = walk->last_len}};
     struct pool_cursor cursor = cursor_at(table, &last);
     const struct pool_mark *mark = pool_next(&cursor);
-    if (mark != NULL && slice_equal(mark->entry->id, last.id)) {
+    if (mark != nullptr && slice_equal(mark->entry->id, last.id)) {
         mark = pool_next(&cursor);
     }
-    if (mark == NULL) {
-        return NULL;
+    if (mark == nullptr) {
+        return nullptr;
     }
     walk->last_len = text_keep(walk->last, mark->entry->id).len;
     return mark->entry;
@@ -269,18 +269,18 @@ const struct pool_entry *pool_walk_next(const struct lock_table *table, struct p
 void pools_check(const struct lock_table *table)
 {
     struct schedule_draft *draft = malloc(sizeof *draft);
-    CHECK(draft != NULL);
+    CHECK(draft != nullptr);
     uint64_t n_entries = 0;
     uint64_t n_marks = 0;
     struct table_cursor at;
-    for (const struct table_handle *handle = table_first(table, &at); handle != NULL; handle = table_next(&at)) {
+    for (const struct table_handle *handle = table_first(table, &at); handle != nullptr; handle = table_next(&at)) {
         schedule_unpack(table_schedule(table, handle), draft);
         struct pool_entry *expected = entry_new(table, handle->slot, draft);
-        if (expected != NULL) {
+        if (expected != nullptr) {
             const struct pool_entry *entry = entry_find(table, expected->id);
-            CHECK(entry != NULL && entry->slot == handle->slot && entry->n_marks == expected->n_marks);
+            CHECK(entry != nullptr && entry->slot == handle->slot && entry->n_marks == expected->n_marks);
             for (size_t i = 0; i < entry->n_marks; i++) {
-                CHECK(compare_marks(NULL, (uintptr_t)&entry->marks[i], (uintptr_t)&expected->marks[i]) == 0);
+                CHECK(compare_marks(nullptr, (uintptr_t)&entry->marks[i], (uintptr_t)&expected->marks[i]) == 0);
             }
             n_entries++;
             n_marks += entry->n_marks;

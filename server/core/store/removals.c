@@ -38,8 +38,8 @@ void removals_open(struct lock_table *table)
 {
     static const struct ordered_order times = {.compare = order_by_time, .compare_probe = probe_time};
     static const struct ordered_order jobs = {.compare = order_by_job, .compare_probe = probe_job};
-    ordered_init(&table->fleet.removals, &times, NULL);
-    ordered_init(&table->fleet.removals_by_job, &jobs, NULL);
+    ordered_init(&table->fleet.removals, &times, nullptr);
+    ordered_init(&table->fleet.removals_by_job, &jobs, nullptr);
 }
 
 void removals_close(struct lock_table *table)
@@ -51,7 +51,7 @@ void removals_close(struct lock_table *table)
 const struct table_removal *removals_next(struct ordered_cursor *at)
 {
     uint64_t address;
-    return ordered_next(at, &address) ? removal_at(address) : NULL;
+    return ordered_next(at, &address) ? removal_at(address) : nullptr;
 }
 
 bool removals_drop(struct lock_table *table, struct slice job)

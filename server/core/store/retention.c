@@ -40,7 +40,7 @@ static uint64_t waiting_of(const struct table_handle *handle, uint64_t forget_ms
 
 void forgetting_open(struct lock_table *table)
 {
-    ordered_init(&table->forgetting, &order_of_waiting, NULL);
+    ordered_init(&table->forgetting, &order_of_waiting, nullptr);
 }
 
 void forgetting_close(struct lock_table *table)
@@ -64,13 +64,13 @@ struct table_handle *forgetting_first(const struct lock_table *table)
 {
     struct ordered_cursor at = ordered_first(&table->forgetting);
     uint64_t waiting;
-    return ordered_next(&at, &waiting) ? table_handle(table, (uint32_t)(waiting & ((1u << SLOT_BITS) - 1))) : NULL;
+    return ordered_next(&at, &waiting) ? table_handle(table, (uint32_t)(waiting & ((1u << SLOT_BITS) - 1))) : nullptr;
 }
 
 uint64_t forgetting_next_ms(const struct lock_table *table)
 {
     const struct table_handle *first = forgetting_first(table);
-    return first == NULL ? SCHEDULE_NEVER_MS : schedule_forget_ms(table_schedule(table, first));
+    return first == nullptr ? SCHEDULE_NEVER_MS : schedule_forget_ms(table_schedule(table, first));
 }
 
 size_t forgetting_count_due(const struct lock_table *table, uint64_t until_ms, size_t most)
@@ -78,7 +78,7 @@ size_t forgetting_count_due(const struct lock_table *table, uint64_t until_ms, s
     const uint64_t after = (until_ms + 1) << SLOT_BITS;
     struct ordered_cursor at = ordered_first(&table->forgetting);
     size_t count = 0;
-    for (uint64_t waiting; count < most && ordered_next(&at, &waiting) && compare_waiting(NULL, waiting, after) < 0;) {
+    for (uint64_t waiting; count < most && ordered_next(&at, &waiting) && compare_waiting(nullptr, waiting, after) < 0;) {
         count++;
     }
     return count;
@@ -102,7 +102,7 @@ static void trim_ledger(const struct lock_table *table, const struct table_handl
         most.n = before.n > LIMIT_FIRINGS_ASSURED ? before.n : LIMIT_FIRINGS_ASSURED;
     }
     uint64_t limit = LIMIT_STATE_BYTES - (draft->image.has_policy ? 0 : LIMIT_STATE_RESERVE_BYTES);
-    uint64_t others = table->state_bytes - (handle == NULL ? 0 : table_schedule(table, handle)->counted_bytes);
+    uint64_t others = table->state_bytes - (handle == nullptr ? 0 : table_schedule(table, handle)->counted_bytes);
     uint64_t taken = others + draft_count_bytes(draft) - ledger_size_of(draft).counted_bytes;
     if (taken + most.counted_bytes < limit) {
         most.counted_bytes = (uint32_t)(limit - taken);
@@ -115,7 +115,7 @@ void table_keep(struct lock_table *table, struct table_handle *handle, struct sc
     if (ledger_exists(draft)) {
         trim_ledger(table, handle, draft);
     }
-    if (handle != NULL) {
+    if (handle != nullptr) {
         forgetting_remove(table, handle);
     }
     forgetting_add(table, table_commit(table, handle, draft));

@@ -15,7 +15,7 @@
 static void bury_schedule(struct table_graveyard *graveyard, struct schedule *schedule)
 {
     schedule->next_dead = graveyard->schedules;
-    if (graveyard->schedules == NULL) {
+    if (graveyard->schedules == nullptr) {
         graveyard->last_schedule = schedule;
     }
     graveyard->schedules = schedule;
@@ -24,7 +24,7 @@ static void bury_schedule(struct table_graveyard *graveyard, struct schedule *sc
 static void bury_chunk(struct table_graveyard *graveyard, struct table_chunk *chunk)
 {
     chunk->next_dead = graveyard->chunks;
-    if (graveyard->chunks == NULL) {
+    if (graveyard->chunks == nullptr) {
         graveyard->last_chunk = chunk;
     }
     graveyard->chunks = chunk;
@@ -33,7 +33,7 @@ static void bury_chunk(struct table_graveyard *graveyard, struct table_chunk *ch
 static void bury_block(struct table_graveyard *graveyard, struct table_block *block)
 {
     block->next_dead = graveyard->blocks;
-    if (graveyard->blocks == NULL) {
+    if (graveyard->blocks == nullptr) {
         graveyard->last_block = block;
     }
     graveyard->blocks = block;
@@ -41,15 +41,15 @@ static void bury_block(struct table_graveyard *graveyard, struct table_block *bl
 
 void graveyard_append(struct table_graveyard *dead, struct table_graveyard *doomed)
 {
-    if (doomed->schedules != NULL) {
+    if (doomed->schedules != nullptr) {
         doomed->last_schedule->next_dead = dead->schedules;
         dead->schedules = doomed->schedules;
     }
-    if (doomed->chunks != NULL) {
+    if (doomed->chunks != nullptr) {
         doomed->last_chunk->next_dead = dead->chunks;
         dead->chunks = doomed->chunks;
     }
-    if (doomed->blocks != NULL) {
+    if (doomed->blocks != nullptr) {
         doomed->last_block->next_dead = dead->blocks;
         dead->blocks = doomed->blocks;
     }
@@ -59,17 +59,17 @@ void graveyard_append(struct table_graveyard *dead, struct table_graveyard *doom
 void table_sweep(struct lock_table *table, size_t budget)
 {
     struct table_graveyard *dead = &table->dead;
-    for (; budget > 0 && dead->schedules != NULL; budget--) {
+    for (; budget > 0 && dead->schedules != nullptr; budget--) {
         struct schedule *next = dead->schedules->next_dead;
         free(dead->schedules);
         dead->schedules = next;
     }
-    for (; budget > 0 && dead->chunks != NULL; budget--) {
+    for (; budget > 0 && dead->chunks != nullptr; budget--) {
         struct table_chunk *next = dead->chunks->next_dead;
         free(dead->chunks);
         dead->chunks = next;
     }
-    for (; budget > 0 && dead->blocks != NULL; budget--) {
+    for (; budget > 0 && dead->blocks != nullptr; budget--) {
         struct table_block *next = dead->blocks->next_dead;
         free(dead->blocks);
         dead->blocks = next;
@@ -91,7 +91,7 @@ static void discard_schedule(struct lock_table *table, struct schedule *schedule
 void *table_block_new(const struct lock_table *table, size_t size)
 {
     struct table_block *block = malloc(size);
-    CHECK(block != NULL);
+    CHECK(block != nullptr);
     block->epoch = table->epoch;
     return block;
 }
@@ -115,7 +115,7 @@ static void set_slot(struct lock_table *table, uint32_t slot, struct schedule *s
     struct table_chunk **at = &table->chunks[slot / TABLE_CHUNK_SLOTS];
     if (table->has_snapshot && (*at)->epoch < table->epoch) {
         struct table_chunk *copy = malloc(sizeof *copy);
-        CHECK(copy != NULL);
+        CHECK(copy != nullptr);
         memcpy(copy->schedules, (*at)->schedules, sizeof copy->schedules);
         copy->epoch = table->epoch;
         bury_chunk(&table->doomed, *at);
@@ -129,7 +129,7 @@ static void *grown(void *memory, size_t count, size_t size)
 {
     CHECK(count <= SIZE_MAX / size);
     void *more = realloc(memory, count * size);
-    CHECK(more != NULL);
+    CHECK(more != nullptr);
     return more;
 }
 
@@ -154,7 +154,7 @@ static void add_chunk(struct lock_table *table)
     }
     struct table_chunk *chunk = calloc(1, sizeof *chunk);
     struct table_handle *handles = calloc(TABLE_CHUNK_SLOTS, sizeof *handles);
-    CHECK(chunk != NULL && handles != NULL);
+    CHECK(chunk != nullptr && handles != nullptr);
     chunk->epoch = table->epoch;
     table->chunks[table->n_chunks] = chunk;
     table->handles[table->n_chunks++] = handles;
@@ -220,7 +220,7 @@ static void table_replace(struct lock_table *table, struct table_handle *handle,
 
 struct table_handle *table_commit(struct lock_table *table, struct table_handle *handle, struct schedule_draft *draft)
 {
-    if (handle == NULL) {
+    if (handle == nullptr) {
         handle = table_add(table, draft);
     } else {
         table_replace(table, handle, draft);
@@ -234,7 +234,7 @@ void table_remove(struct lock_table *table, struct table_handle *handle)
     struct schedule *schedule = table_schedule(table, handle);
     pools_remove(table, schedule_id(schedule));
     index_remove(table, handle); /* also checks that the schedule has no grant, so it is not in the heap */
-    set_slot(table, handle->slot, NULL);
+    set_slot(table, handle->slot, nullptr);
     table->state_bytes -= schedule->counted_bytes;
     table->n_schedules--;
     discard_schedule(table, schedule);

@@ -21,7 +21,7 @@ static void drop_handle(struct status_cache *cache, const struct table_handle *h
 {
     if (++cache->n_dropped > DROPS_MAX) {
         cache->entries.len = 0;
-    } else if (handle != NULL) {
+    } else if (handle != nullptr) {
         status_cache_drop_slot(cache, handle->slot);
     }
 }

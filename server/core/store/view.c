@@ -16,7 +16,7 @@ struct grant_view grant_view_of(const struct lock_table *table, struct schedule_
                                 const struct grant_image *grant)
 {
     const struct run_image *run = draft_find_run(draft, grant->token);
-    CHECK(run != NULL);
+    CHECK(run != nullptr);
     struct grant_view view = {
         .schedule_id = draft->image.id,
         .holder = run->holder,
@@ -116,7 +116,7 @@ size_t grant_views_of(const struct lock_table *table, struct schedule_draft *dra
 
 void outcome_set_run(struct outcome *outcome, const struct schedule_draft *draft, const struct run_image *run)
 {
-    if (run != NULL) {
+    if (run != nullptr) {
         outcome->has_run = true;
         outcome->run = run_view_of(draft, run);
     }
@@ -145,7 +145,7 @@ void outcome_refuse_lost(struct outcome *outcome, struct lock_table *table, stru
     outcome_set_run(outcome, draft, run);
     if (draft->image.n_grants > 0) {
         const struct grant_image *first = draft_find_grant(draft, schedule_image_due(&draft->image).token);
-        table->outcome_holders[0] = grant_view_of(table, draft, first != NULL ? first : &draft->grants[0]);
+        table->outcome_holders[0] = grant_view_of(table, draft, first != nullptr ? first : &draft->grants[0]);
         table->outcome_holders[0].metadata = (struct slice){0};
         outcome->holders = table->outcome_holders;
         outcome->n_holders = 1;
@@ -171,10 +171,10 @@ void outcome_refuse_field(struct outcome *outcome, const char *field)
  * in which they ended. */
 static const struct run_image *last_ended(const struct schedule_image *image)
 {
-    const struct run_image *last = NULL;
+    const struct run_image *last = nullptr;
     for (size_t i = 0; i < image->n_runs; i++) {
         const struct run_image *run = &image->runs[i];
-        if (run->outcome != RUN_RUNNING && (last == NULL || run->ended_ms >= last->ended_ms)) {
+        if (run->outcome != RUN_RUNNING && (last == nullptr || run->ended_ms >= last->ended_ms)) {
             last = run;
         }
     }
@@ -185,14 +185,14 @@ void lock_table_view(struct lock_table *table, struct slice schedule_id, struct 
 {
     *view = (struct schedule_view){.frozen = lock_table_is_frozen(table, schedule_id)};
     const struct table_handle *handle = table_find(table, schedule_id);
-    if (handle == NULL) {
+    if (handle == nullptr) {
         return;
     }
     schedule_unpack(table_schedule(table, handle), &table->draft);
     view->n_holders = grant_views_of(table, &table->draft, table->view_holders);
     view->holders = table->view_holders;
     const struct run_image *last = last_ended(&table->draft.image);
-    if (last != NULL) {
+    if (last != nullptr) {
         view->has_last_run = true;
         view->last_run = run_view_of(&table->draft, last);
     }
@@ -262,7 +262,7 @@ static void count_failures(const struct schedule_image *image, struct schedule_s
 void lock_table_statistics(struct lock_table *table, struct slice schedule_id, struct schedule_statistics *statistics)
 {
     uint64_t durations[DRAFT_RUNS];
-    const struct run_image *last = NULL;
+    const struct run_image *last = nullptr;
     size_t n = 0;
     (void)table_open_draft(table, schedule_id);
     const struct schedule_image *image = &table->draft.image;
@@ -270,7 +270,7 @@ void lock_table_statistics(struct lock_table *table, struct slice schedule_id, s
         const struct run_image *run = &image->runs[i];
         if (run_says_how_long(run)) {
             durations[n++] = run_duration_ms(run);
-            last = last == NULL || run->ended_ms >= last->ended_ms ? run : last;
+            last = last == nullptr || run->ended_ms >= last->ended_ms ? run : last;
         }
     }
     *statistics = (struct schedule_statistics){.n_runs = n};

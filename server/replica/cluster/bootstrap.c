@@ -73,7 +73,7 @@ void founding_render_spec(const struct replica_member *members, size_t n_members
     members_sort(members, n_members, sorted);
     for (size_t i = 0; i < n_members; i++) {
         const struct replica_member *member = sorted[i];
-        bool bracketed = strchr(member->host, ':') != NULL; /* IPv6 */
+        bool bracketed = strchr(member->host, ':') != nullptr; /* IPv6 */
         buffer_printf(spec, "%s%s=%s%s%s:%u:%u", i == 0 ? "" : ",", member->name, bracketed ? "[" : "", member->host,
                       bracketed ? "]" : "", (unsigned)member->http_port, (unsigned)member->raft_port);
     }
@@ -142,7 +142,7 @@ enum error founding_decode_founders(struct slice bytes, struct arena *arena, con
     }
     /* The extra element keeps the allocation from being NULL for an empty list. */
     struct frame_member *decoded = arena_alloc(arena, (n_decoded + 1) * sizeof *decoded);
-    if (decoded == NULL) {
+    if (decoded == nullptr) {
         return ERROR_INVALID;
     }
     for (size_t i = 0; i < n_decoded; i++) {
@@ -193,7 +193,7 @@ static const struct seat *founding_find(const struct founding *founding, enum fo
             return &founding->seats[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool seat_has_unfit_list(const struct seat *seat)
@@ -225,7 +225,7 @@ static const struct seat *founding_find_other_list(const struct founding *foundi
             return seat;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool founding_all_empty(const struct founding *founding)
@@ -244,21 +244,21 @@ static void founding_take_result(struct founding *founding, const struct seat *l
     for (size_t i = 0; i < founding->n_seats; i++) {
         const struct seat *seat = &founding->seats[i];
         founding->result[i].name = slice_of(seat->name);
-        memcpy(founding->result[i].incarnation, list != NULL ? list->list[i] : seat->incarnation, INCARNATION_BYTES);
+        memcpy(founding->result[i].incarnation, list != nullptr ? list->list[i] : seat->incarnation, INCARNATION_BYTES);
     }
 }
 
 static enum founding_verdict founding_judge(struct founding *founding)
 {
-    if (founding_find(founding, FOUNDING_NONE) != NULL) {
+    if (founding_find(founding, FOUNDING_NONE) != nullptr) {
         return FOUNDING_LOST;
     }
     if (founding_has(founding, seat_has_unfit_list)) {
         return FOUNDING_WAIT;
     }
     const struct seat *list = founding_find(founding, FOUNDING_LIST);
-    if (list != NULL) {
-        if (founding_find_other_list(founding, list) != NULL) {
+    if (list != nullptr) {
+        if (founding_find_other_list(founding, list) != nullptr) {
             return FOUNDING_WAIT;
         }
         if (!incarnation_equal(list->list[founding->own], founding->seats[founding->own].incarnation)) {
@@ -276,7 +276,7 @@ struct founding *founding_open(const struct replica_member *members, size_t n_me
 {
     const struct replica_member *sorted[LIMIT_MEMBERS];
     struct founding *founding = calloc(1, sizeof *founding);
-    CHECK(founding != NULL);
+    CHECK(founding != nullptr);
     members_sort(members, n_members, sorted);
     buffer_init(&founding->spec);
     buffer_init(&founding->sentence);
@@ -287,7 +287,7 @@ struct founding *founding_open(const struct replica_member *members, size_t n_me
         struct seat *seat = &founding->seats[i];
         CHECK(i == 0 || strcmp(sorted[i - 1]->name, sorted[i]->name) != 0);
         seat->name = strdup(sorted[i]->name);
-        CHECK(seat->name != NULL);
+        CHECK(seat->name != nullptr);
         if (strcmp(seat->name, name) == 0) {
             seat->own = true;
             memcpy(seat->incarnation, incarnation, INCARNATION_BYTES);
@@ -393,7 +393,7 @@ static void sentence_say_lost(struct founding *founding)
     const struct seat *none = founding_find(founding, FOUNDING_NONE);
     const struct seat *list = founding_find(founding, FOUNDING_LIST);
     buffer_printf(&founding->sentence, "data lost: ");
-    if (none != NULL) {
+    if (none != nullptr) {
         buffer_printf(&founding->sentence, "%s belongs to a cluster that no longer has its initial members",
                       none->name);
     } else {
@@ -407,8 +407,8 @@ static void sentence_say_waiting(struct founding *founding)
 {
     const char *between = "";
     const struct seat *list = founding_find(founding, FOUNDING_LIST);
-    const struct seat *other = list == NULL ? NULL : founding_find_other_list(founding, list);
-    if (other != NULL) {
+    const struct seat *other = list == nullptr ? nullptr : founding_find_other_list(founding, list);
+    if (other != nullptr) {
         buffer_printf(&founding->sentence,
                       "for %s and %s to agree on the initial members: they have recorded different data directories",
                       list->name, other->name);

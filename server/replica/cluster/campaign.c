@@ -26,7 +26,7 @@
 static bool is_voter(const struct raft *raft, raft_id id)
 {
     const struct raft_server *server = guards_server(raft, id);
-    return server != NULL && server->role == RAFT_VOTER;
+    return server != nullptr && server->role == RAFT_VOTER;
 }
 
 static bool asks_for_votes(const struct raft *raft)
@@ -59,7 +59,7 @@ static bool can_still_win(struct replica *replica)
         const struct member *member = member_by_id(replica, server->id);
         if (server->role == RAFT_VOTER) {
             voters++;
-            supporters += server->id == raft->id || (member != NULL && is_supporter(member));
+            supporters += server->id == raft->id || (member != nullptr && is_supporter(member));
         }
     }
     return supporters > voters / 2;
@@ -86,7 +86,7 @@ static void repeat_request(struct replica *replica)
     struct frame frame = {.kind = FRAME_REQUEST_VOTE, .request_vote = replica->campaign->request};
     for (size_t i = 0; i < replica->members.n; i++) {
         struct member *member = replica->members.list[i];
-        if (member->peer != NULL && is_supporter(member) && !peer_send(member->peer, &frame)) {
+        if (member->peer != nullptr && is_supporter(member) && !peer_send(member->peer, &frame)) {
             member->ballot = BALLOT_REFUSED;
         }
     }

@@ -37,7 +37,7 @@ void failover_set_timeout(struct raft *raft, unsigned timeout_ms)
 static bool is_voter(const struct raft *raft)
 {
     const struct raft_server *self = guards_server(raft, raft->id);
-    return self != NULL && self->role == RAFT_VOTER;
+    return self != nullptr && self->role == RAFT_VOTER;
 }
 
 static void quiet(struct replica *replica)
@@ -221,7 +221,7 @@ bool failover_can_leave(struct replica *replica)
     for (unsigned i = 0; i < raft->configuration.n; i++) {
         const struct raft_server *server = &raft->configuration.servers[i];
         struct member *member = member_by_id(replica, server->id);
-        if (server->role == RAFT_VOTER && server->id != raft->id && member != NULL && member_answers(replica, member)) {
+        if (server->role == RAFT_VOTER && server->id != raft->id && member != nullptr && member_answers(replica, member)) {
             return raft->state == RAFT_LEADER;
         }
     }
@@ -236,26 +236,26 @@ bool failover_can_leave(struct replica *replica)
 static struct member *choose_successor(struct replica *replica)
 {
     struct raft *raft = &replica->raft;
-    struct member *best = NULL;
+    struct member *best = nullptr;
     bool has_alternative = false;
     for (unsigned i = 0; i < raft->configuration.n; i++) {
         const struct raft_server *server = &raft->configuration.servers[i];
         struct member *member = member_by_id(replica, server->id);
         raft_index match;
         bool may_inherit = replica->failover->heir_id == 0 || replica->failover->heir_id == server->id;
-        if (server->role != RAFT_VOTER || server->id == raft->id || member == NULL || !may_inherit ||
+        if (server->role != RAFT_VOTER || server->id == raft->id || member == nullptr || !may_inherit ||
             !member_answers(replica, member)) {
             continue;
         }
         has_alternative = has_alternative || member->fitness != MEMBER_UNFIT;
         if (raft_match_index(raft, server->id, &match) == 0 && match == raft_last_index(raft) &&
-            (best == NULL || member->fitness > best->fitness)) {
+            (best == nullptr || member->fitness > best->fitness)) {
             best = member;
         }
     }
     uint64_t half_ns = replica->options.election_timeout_ms * NS_PER_MS / 2;
     bool can_wait = has_alternative && replica_now_ns(replica) + half_ns < replica->leave_deadline_ns;
-    return best != NULL && best->fitness == MEMBER_UNFIT && can_wait ? NULL : best;
+    return best != nullptr && best->fitness == MEMBER_UNFIT && can_wait ? nullptr : best;
 }
 
 bool failover_leave(struct replica *replica)
@@ -264,11 +264,11 @@ bool failover_leave(struct replica *replica)
     if (raft->state != RAFT_LEADER) {
         return raft->state == RAFT_FOLLOWER && raft->follower_state.current_leader.id != 0;
     }
-    struct member *member = replica->failover->transferring ? NULL : choose_successor(replica);
-    if (member != NULL && raft->transfer == NULL) {
+    struct member *member = replica->failover->transferring ? nullptr : choose_successor(replica);
+    if (member != nullptr && raft->transfer == nullptr) {
         replica->failover->transferring = true;
         log_info(replica->options.log, "transferring leadership", LOG_TEXT("peer", member->address.name));
-        int rv = raft_transfer(raft, &replica->failover->transfer, member->id, NULL);
+        int rv = raft_transfer(raft, &replica->failover->transfer, member->id, nullptr);
         if (rv != 0) {
             log_warning(replica->options.log, "leadership transfer failed", LOG_TEXT("reason", raft_strerror(rv)));
         } else {

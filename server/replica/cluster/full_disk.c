@@ -95,13 +95,13 @@ static const struct member *find_successor(struct replica *replica, enum member_
             &raft->configuration.servers[(i + full_disk->attempts) % raft->configuration.n];
         const struct member *member = member_by_id(replica, server->id);
         raft_index match;
-        if (server->role == RAFT_VOTER && member != NULL && !member->is_self && member->fitness >= least &&
+        if (server->role == RAFT_VOTER && member != nullptr && !member->is_self && member->fitness >= least &&
             member_answers(replica, member) && !is_being_removed(replica, server->id) &&
             raft_match_index(raft, server->id, &match) == 0 && match >= full_disk->mark) {
             return member;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void back_off(struct full_disk *full_disk, uint64_t now_ns)
@@ -125,10 +125,10 @@ static void hand_over(struct replica *replica, uint64_t now_ns)
         full_disk->mark_since_ns = now_ns;
     }
     const struct member *successor = find_successor(replica, MEMBER_FIT);
-    if (successor == NULL && now_ns - full_disk->mark_since_ns >= election_timeout_ns(replica) / 2) {
+    if (successor == nullptr && now_ns - full_disk->mark_since_ns >= election_timeout_ns(replica) / 2) {
         successor = find_successor(replica, MEMBER_FITNESS_UNKNOWN);
     }
-    if (successor != NULL) {
+    if (successor != nullptr) {
         log_warning(replica->options.log, "stepping down because the disk reserve is exhausted",
                     LOG_TEXT("successor", successor->address.name));
         back_off(full_disk, now_ns);

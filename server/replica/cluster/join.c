@@ -27,7 +27,7 @@ enum error replica_join_begin(struct storage *storage, const struct loop *loop, 
     founding_render_spec(self, 1, &spec);
     identity.spec = buffer_slice(&spec);
     (void)snprintf(identity.name, sizeof identity.name, "%s", self->name);
-    if (known != NULL) {
+    if (known != nullptr) {
         memcpy(identity.incarnation, known->incarnation, sizeof identity.incarnation);
     } else {
         loop_random(loop, identity.incarnation, sizeof identity.incarnation);
@@ -44,5 +44,5 @@ enum error replica_join_end(struct storage *storage, const uint8_t cluster_id[16
     identity.founders = (struct slice){0};
     identity.node_id = node_id;
     memcpy(identity.cluster_id, cluster_id, sizeof identity.cluster_id);
-    return storage_bootstrap(storage, &identity, NULL, text);
+    return storage_bootstrap(storage, &identity, nullptr, text);
 }

@@ -29,14 +29,14 @@ static const struct replica_member *members_find_moved(const struct replica *rep
             return &replica->options.moved[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const struct replica_member *members_find_own(const struct replica *replica)
 {
     const struct replica_member *own = members_find_moved(replica, replica->options.name);
-    for (const struct replica_member *spec = replica->options.members; own == NULL; spec++) {
-        own = strcmp(spec->name, replica->options.name) == 0 ? spec : NULL;
+    for (const struct replica_member *spec = replica->options.members; own == nullptr; spec++) {
+        own = strcmp(spec->name, replica->options.name) == 0 ? spec : nullptr;
     }
     return own;
 }
@@ -45,7 +45,7 @@ static void member_locate(const struct replica *replica, struct member *member, 
 {
     struct address address = *configured;
     const struct replica_member *moved = members_find_moved(replica, configured->name);
-    if (moved != NULL) {
+    if (moved != nullptr) {
         struct buffer text;
         buffer_init(&text);
         address_render(moved->name, configured->incarnation, moved, &text);
@@ -70,7 +70,7 @@ struct member *member_add(struct replica *replica, uint64_t id, const struct add
 {
     CHECK(replica->members.n < MEMBERS_ROOM);
     struct member *member = calloc(1, sizeof *member);
-    CHECK(member != NULL);
+    CHECK(member != nullptr);
     member->id = id;
     member_locate(replica, member, address);
     member->outbox = outbox_new();
@@ -85,9 +85,9 @@ struct member *member_add(struct replica *replica, uint64_t id, const struct add
 static void member_part(struct replica *replica, struct member *member)
 {
     replica->hooks->member_removed(replica, member);
-    if (member->peer != NULL) {
+    if (member->peer != nullptr) {
         peer_remove(member->peer);
-        member->peer = NULL;
+        member->peer = nullptr;
     }
 }
 
@@ -122,16 +122,16 @@ void members_settle_streams(struct replica *replica)
 {
     struct members *members = &replica->members;
     for (size_t i = 0; i < members->n; i++) {
-        if (members->list[i]->peer != NULL && !member_has_stream(replica, members->list[i])) {
+        if (members->list[i]->peer != nullptr && !member_has_stream(replica, members->list[i])) {
             member_part(replica, members->list[i]);
         }
     }
     for (size_t i = 0; i < members->n; i++) {
         struct member *member = members->list[i];
-        if (member->peer == NULL && member_has_stream(replica, member)) {
+        if (member->peer == nullptr && member_has_stream(replica, member)) {
             const struct address *address = &member->address;
             member->peer = peer_add(replica->peers, address->name, address->raft_host, address->raft_port,
-                                    member->id == 0 ? NULL : address->incarnation, member);
+                                    member->id == 0 ? nullptr : address->incarnation, member);
         }
     }
 }
@@ -168,7 +168,7 @@ static struct member *member_meant(struct replica *replica, uint64_t id, const c
             return member;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void member_update(const struct replica *replica, struct member *member, uint64_t id,
@@ -177,7 +177,7 @@ static void member_update(const struct replica *replica, struct member *member, 
     member->id = id;
     member_locate(replica, member, address);
     member->is_guest = false;
-    if (member->peer != NULL) {
+    if (member->peer != nullptr) {
         peer_set_incarnation(member->peer, address->incarnation);
         peer_set_address(member->peer, member->address.raft_host, member->address.raft_port);
     }
@@ -242,7 +242,7 @@ void members_sync(struct replica *replica, const struct raft_configuration *conf
             return;
         }
         struct member *member = member_meant(replica, server->id, address.name);
-        if (member != NULL) {
+        if (member != nullptr) {
             member_update(replica, member, server->id, &address);
         } else if (replica->members.n < MEMBERS_ROOM) {
             (void)member_add(replica, server->id, &address);
@@ -274,7 +274,7 @@ void members_tick(struct replica *replica)
     uint64_t now_ns = loop_mono_ns(replica->options.loop);
     for (size_t i = 0; i < replica->members.n; i++) {
         struct member *member = replica->members.list[i];
-        if (member->peer == NULL || member_reachable(member)) {
+        if (member->peer == nullptr || member_reachable(member)) {
             member->connected_ns = now_ns;
             member->is_loopback_checked = false;
         } else if (!member->is_loopback_checked && now_ns - member->connected_ns >= LOOPBACK_WARNING_AFTER_NS) {
@@ -290,8 +290,8 @@ void members_close(struct replica *replica)
         member_free(replica, replica->members.list[i], true); /* peer_set_close frees the peers */
     }
     replica->members.n = 0;
-    if (replica->peers != NULL) {
+    if (replica->peers != nullptr) {
         peer_set_close(replica->peers);
-        replica->peers = NULL;
+        replica->peers = nullptr;
     }
 }

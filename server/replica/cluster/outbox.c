@@ -21,7 +21,7 @@ static void outbox_clear(struct outbox *outbox)
 struct outbox *outbox_new(void)
 {
     struct outbox *outbox = calloc(1, sizeof *outbox);
-    CHECK(outbox != NULL);
+    CHECK(outbox != nullptr);
     arena_init(&outbox->arena, 0);
     return outbox;
 }
@@ -49,7 +49,7 @@ static void outbox_flush(struct replica *replica, struct member *member)
             },
     };
     memcpy(frame.outcomes.run_id, outbox->run_id, sizeof frame.outcomes.run_id);
-    if (member->peer != NULL && !peer_send(member->peer, &frame)) {
+    if (member->peer != nullptr && !peer_send(member->peer, &frame)) {
         log_warning(replica->options.log, "responses dropped, the stream is down or full",
                     LOG_TEXT("peer", member->address.name), LOG_U64("answers", outbox->n_results));
     }
@@ -87,10 +87,10 @@ void outbox_add(struct replica *replica, struct member *member, const uint8_t ru
     if (outbox->n_results == outbox->capacity) {
         outbox->capacity = outbox->capacity == 0 ? 64 : outbox->capacity * 2;
         outbox->results = realloc(outbox->results, outbox->capacity * sizeof outbox->results[0]);
-        CHECK(outbox->results != NULL);
+        CHECK(outbox->results != nullptr);
     }
     if (item.status == OPERATION_APPLIED) {
-        const struct outcome *shared = item.holders_of == 0 ? NULL : &outbox->results[item.holders_of - 1].outcome;
+        const struct outcome *shared = item.holders_of == 0 ? nullptr : &outbox->results[item.holders_of - 1].outcome;
         copy_outcome(&outbox->arena, &result->outcome, shared, &item.outcome);
     }
     outbox->results[outbox->n_results++] = item;

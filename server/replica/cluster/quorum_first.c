@@ -37,7 +37,7 @@ static bool has_quorum_without(struct replica *replica, const struct member *mem
         if (configuration->servers[i].role == RAFT_VOTER) {
             const struct member *voter = member_by_id(replica, configuration->servers[i].id);
             voters++;
-            ahead += voter != NULL && can_stand_in(replica, voter, member);
+            ahead += voter != nullptr && can_stand_in(replica, voter, member);
         }
     }
     return ahead > voters / 2;

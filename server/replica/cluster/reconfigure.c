@@ -42,7 +42,7 @@ static struct voters count_voters_without(struct replica *replica, uint64_t id)
         const struct member *member = member_by_id(replica, server->id);
         if (server->role == RAFT_VOTER && server->id != id) {
             voters.n++;
-            voters.reachable += member != NULL && member_answers(replica, member);
+            voters.reachable += member != nullptr && member_answers(replica, member);
         }
     }
     return voters;
@@ -56,7 +56,7 @@ static bool is_quorum(struct voters voters)
 static enum member_objection removal_objection(struct replica *replica, uint64_t id)
 {
     const struct raft_server *server = guards_server(&replica->raft, id);
-    if (server == NULL || server->role != RAFT_VOTER) {
+    if (server == nullptr || server->role != RAFT_VOTER) {
         return OBJECTION_NONE;
     }
     struct voters left = count_voters_without(replica, id);
@@ -72,7 +72,7 @@ static enum member_objection removal_objection(struct replica *replica, uint64_t
 static enum member_objection wish_objection(struct replica *replica, uint64_t id)
 {
     const struct raft_server *server = guards_server(&replica->raft, id);
-    bool is_voter = server != NULL && server->role == RAFT_VOTER;
+    bool is_voter = server != nullptr && server->role == RAFT_VOTER;
     return is_voter && count_voters_without(replica, id).n + 1 == VOTERS_TO_KEEP ? OBJECTION_QUORUM
                                                                                  : removal_objection(replica, id);
 }
@@ -80,11 +80,11 @@ static enum member_objection wish_objection(struct replica *replica, uint64_t id
 /* Returns the newest member with this name in the configuration, or NULL. */
 static const struct member *member_named(const struct replica *replica, struct slice name)
 {
-    const struct member *newest = NULL;
+    const struct member *newest = nullptr;
     for (size_t i = 0; i < replica->members.n; i++) {
         const struct member *member = replica->members.list[i];
-        if (slice_equal(slice_of(member->address.name), name) && guards_server(&replica->raft, member->id) != NULL &&
-            (newest == NULL || newest->id < member->id)) {
+        if (slice_equal(slice_of(member->address.name), name) && guards_server(&replica->raft, member->id) != nullptr &&
+            (newest == nullptr || newest->id < member->id)) {
             newest = member;
         }
     }
@@ -107,11 +107,11 @@ static void complete_add(struct replica *replica, struct add_member_command *add
     const struct member *member = member_named(replica, add->name);
     struct member_facts *facts = &add->facts;
     *facts = (struct member_facts){0};
-    if (member != NULL) {
+    if (member != nullptr) {
         facts->id = member->id;
         facts->is_same = memcmp(member->address.incarnation, add->incarnation, sizeof add->incarnation) == 0;
     }
-    if (member != NULL && !facts->is_same && !is_missed(replica, member)) {
+    if (member != nullptr && !facts->is_same && !is_missed(replica, member)) {
         facts->objection = OBJECTION_NAME_IN_USE;
     } else if (replica->raft.configuration.n >= LIMIT_MEMBERS) {
         facts->objection = OBJECTION_FULL;
@@ -123,7 +123,7 @@ static void complete_remove(struct replica *replica, struct remove_member_comman
     const struct member_change *change = lock_table_member_change(replica->table);
     const struct member *member = member_named(replica, remove->name);
     bool gives_up = change->kind == MEMBER_CHANGE_ADD && slice_equal(slice_of(change->name), remove->name);
-    uint64_t id = gives_up ? change->id : member != NULL ? member->id : 0;
+    uint64_t id = gives_up ? change->id : member != nullptr ? member->id : 0;
     remove->facts = (struct member_facts){
         .id = id,
         .objection = id == 0 ? OBJECTION_UNKNOWN : wish_objection(replica, id),
@@ -133,7 +133,7 @@ static void complete_remove(struct replica *replica, struct remove_member_comman
 static bool can_take_over(const struct replica *replica, const struct member *member)
 {
     const struct raft_server *server = guards_server(&replica->raft, member->id);
-    return server != NULL && server->role == RAFT_VOTER && member_answers(replica, member) &&
+    return server != nullptr && server->role == RAFT_VOTER && member_answers(replica, member) &&
            !full_disk_rejects_successor(replica, member);
 }
 
@@ -159,7 +159,7 @@ static void complete_transfer(struct replica *replica, struct transfer_command *
         return;
     }
     const struct member *member = member_named(replica, transfer->to);
-    if (member == NULL) {
+    if (member == nullptr) {
         facts->objection = OBJECTION_UNKNOWN;
         return;
     }
@@ -189,7 +189,7 @@ void reconfigure_complete(struct replica *replica, struct command *command)
 static void log_step(const struct replica *replica, const struct raft_server *server, uint64_t id, const char *role)
 {
     struct address address = {0};
-    bool is_known = server != NULL && address_parse(server->address, &address);
+    bool is_known = server != nullptr && address_parse(server->address, &address);
     log_info(replica->options.log, "member changes", LOG_TEXT("member", is_known ? address.name : ""),
              LOG_U64("id", id), LOG_TEXT("role", role));
 }
@@ -203,7 +203,7 @@ static void step_taken(struct replica *replica, int rv)
         return;
     }
     if (raft->legacy.change == &replica->reconfigure->request) {
-        raft->legacy.change = NULL;
+        raft->legacy.change = nullptr;
     }
     if (rv != RAFT_CANTCHANGE && rv != RAFT_NOTLEADER) {
         replica_fatal(replica, REPLICA_EXIT_FAILURE, "libraft rejected a membership change: %s", raft_strerror(rv));
@@ -224,7 +224,7 @@ static void add_spare(struct replica *replica, const struct member_change *chang
     /* api and codec have validated the parts of the address. If it is invalid anyway, no spare is added, and the change
      * stays pending. */
     if (address_parse((const char *)address.base, &parsed)) {
-        int rv = raft_add(&replica->raft, &replica->reconfigure->request, change->id, (const char *)address.base, NULL);
+        int rv = raft_add(&replica->raft, &replica->reconfigure->request, change->id, (const char *)address.base, nullptr);
         step_taken(replica, rv);
         log_step(replica, guards_server(&replica->raft, change->id), change->id, "spare");
     }
@@ -237,7 +237,7 @@ static void assign(struct replica *replica, const struct raft_server *server, in
     uint64_t id = server->id;
     log_step(replica, server, id, role == RAFT_VOTER ? "voter" : "standby");
     raft_set_heartbeat_timeout(raft, 0);
-    int rv = raft_assign(raft, &replica->reconfigure->request, id, role, NULL);
+    int rv = raft_assign(raft, &replica->reconfigure->request, id, role, nullptr);
     raft_set_heartbeat_timeout(raft, replica->options.heartbeat_ms);
     step_taken(replica, rv);
 }
@@ -245,7 +245,7 @@ static void assign(struct replica *replica, const struct raft_server *server, in
 static void tell_too_old(struct replica *replica, const struct member *member)
 {
     uint32_t in_force = feature_version_in_force(replica);
-    bool has_said = member != NULL && member->rules_newest != 0;
+    bool has_said = member != nullptr && member->rules_newest != 0;
     if (replica->reconfigure->is_told || !has_said || member->rules_newest >= in_force) {
         return;
     }
@@ -259,7 +259,7 @@ static void tell_too_old(struct replica *replica, const struct member *member)
  * the first entry that it can't apply. */
 static bool can_follow(const struct replica *replica, const struct member *member)
 {
-    return member != NULL && member_reachable(member) && member->rules_newest >= feature_version_in_force(replica);
+    return member != nullptr && member_reachable(member) && member->rules_newest >= feature_version_in_force(replica);
 }
 
 static bool can_vote(struct replica *replica, const struct raft_server *server)
@@ -276,7 +276,7 @@ static bool remove_step(struct replica *replica, uint64_t id)
 {
     struct raft *raft = &replica->raft;
     const struct raft_server *server = guards_server(raft, id);
-    if (server == NULL) {
+    if (server == nullptr) {
         return true;
     }
     if (removal_objection(replica, id) != OBJECTION_NONE) {
@@ -287,7 +287,7 @@ static bool remove_step(struct replica *replica, uint64_t id)
         return false;
     }
     log_step(replica, server, id, "removed");
-    step_taken(replica, raft_remove(raft, &replica->reconfigure->request, id, NULL));
+    step_taken(replica, raft_remove(raft, &replica->reconfigure->request, id, nullptr));
     return false;
 }
 
@@ -297,7 +297,7 @@ static bool add_step(struct replica *replica, const struct member_change *change
 {
     const struct raft_server *server = guards_server(&replica->raft, change->id);
     const struct member *member = member_by_id(replica, change->id);
-    if (server == NULL) {
+    if (server == nullptr) {
         add_spare(replica, change);
         return false;
     }
@@ -323,7 +323,7 @@ static bool may_step(const struct replica *replica)
 {
     const struct raft *raft = &replica->raft;
     return replica_leads(replica) && replica->clock.ready && replica->closing == CLOSING_NOT &&
-           raft->legacy.change == NULL && raft->configuration_uncommitted_index == 0 &&
+           raft->legacy.change == nullptr && raft->configuration_uncommitted_index == 0 &&
            raft->leader_state.promotee_id == 0;
 }
 
@@ -359,7 +359,7 @@ static bool all_have(struct replica *replica, raft_index mark)
         const struct raft_server *server = &raft->configuration.servers[i];
         const struct member *member = member_by_id(replica, server->id);
         raft_index match;
-        bool is_there = member != NULL && member_reachable(member) && !member_is_silent(replica, member);
+        bool is_there = member != nullptr && member_reachable(member) && !member_is_silent(replica, member);
         if (server->role == RAFT_VOTER && is_there &&
             (raft_match_index(raft, server->id, &match) != 0 || match < mark)) {
             return false;

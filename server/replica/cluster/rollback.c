@@ -75,7 +75,7 @@ static struct frame_position own_watermark(const struct replica *replica)
 
 static void report_to(struct replica *replica, struct member *member)
 {
-    if (member->peer == NULL) {
+    if (member->peer == nullptr) {
         return;
     }
     struct frame frame = {
@@ -167,7 +167,7 @@ static void note_matches(struct replica *replica)
         struct member *member = replica->members.list[i];
         struct frame_position *position = &member->watermark.position;
         raft_index match;
-        if (member->peer != NULL && is_same_run(member) && raft_match_index(raft, member->id, &match) == 0) {
+        if (member->peer != nullptr && is_same_run(member) && raft_match_index(raft, member->id, &match) == 0) {
             position->index = larger(position->index, smaller(match, raft->commit_index));
         }
     }

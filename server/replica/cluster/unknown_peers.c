@@ -28,7 +28,7 @@ static bool was_removed(const struct replica *replica, uint64_t id)
     const struct member_change *change = lock_table_member_change(replica->table);
     bool is_coming = change->kind == MEMBER_CHANGE_ADD && change->id == id;
     return raft->configuration_uncommitted_index == 0 && raft->configuration.n > 0 && id < counts.next_member_id &&
-           guards_server(raft, id) == NULL && !is_coming;
+           guards_server(raft, id) == nullptr && !is_coming;
 }
 
 /* True if a member with the same or a higher id has this name. The connecting node is then only refused. It is told of
@@ -83,13 +83,13 @@ struct peer *unknown_peers_welcome(void *arg, const struct frame_hello *hello)
     struct replica *replica = arg;
     struct address address;
     if (unknown_peers_judge(replica, hello) != PEER_STRANGER_WELCOME || !address_of_hello(hello, &address)) {
-        return NULL; /* the situation may have changed while the node was authenticating */
+        return nullptr; /* the situation may have changed while the node was authenticating */
     }
     if (replica->members.n == MEMBERS_ROOM) {
-        members_drop(replica, is_present, NULL);
+        members_drop(replica, is_present, nullptr);
     }
     if (replica->members.n == MEMBERS_ROOM) {
-        return NULL;
+        return nullptr;
     }
     struct member *member = member_add(replica, hello->node_id, &address);
     member->is_guest = true;
@@ -103,7 +103,7 @@ void unknown_peers_tell_removed(void *arg, struct peer *peer)
 {
     struct replica *replica = arg;
     struct error_text text = {{0}};
-    if (replica->dead || storage_identity(replica->options.storage) == NULL) {
+    if (replica->dead || storage_identity(replica->options.storage) == nullptr) {
         return;
     }
     if (storage_identity_remove(replica->options.storage, &text) != ERROR_NONE) {
@@ -138,8 +138,8 @@ void unknown_peers_miss_us(void *arg, const struct frame_hello *hello)
 void unknown_peers_meet_foreign(void *arg, const struct frame_hello *hello)
 {
     struct replica *replica = arg;
-    const struct storage_identity *identity = replica->dead ? NULL : storage_identity(replica->options.storage);
-    bool founded_alone = identity != NULL && identity->founders.len > 0 && replica->options.n_members == 1;
+    const struct storage_identity *identity = replica->dead ? nullptr : storage_identity(replica->options.storage);
+    bool founded_alone = identity != nullptr && identity->founders.len > 0 && replica->options.n_members == 1;
     if (!founded_alone || replica->members.n > 1) {
         return;
     }

@@ -10,7 +10,7 @@ void voter_facts_resolve(struct replica *replica, struct reboot_request *request
     request->n_voters = 0;
     for (unsigned i = 0; i < configuration->n; i++) {
         const struct member *member = member_by_id(replica, configuration->servers[i].id);
-        if (configuration->servers[i].role == RAFT_VOTER && member != NULL) {
+        if (configuration->servers[i].role == RAFT_VOTER && member != nullptr) {
             CHECK(request->n_voters < LIMIT_MEMBERS);
             voters[request->n_voters++] =
                 (struct voter_fact){.node = slice_of(member->address.name),

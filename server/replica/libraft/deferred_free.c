@@ -85,13 +85,13 @@ static void deferred_aligned_free(void *data, size_t alignment, void *block)
 static void deferred_keep(void *data, void *block)
 {
     struct deferred_free *deferred_free = data;
-    if (block == NULL) {
+    if (block == nullptr) {
         return;
     }
     struct deferred_free_part *part = deferred_free->parts;
-    if (part == NULL || part->len == PART_BLOCKS) {
+    if (part == nullptr || part->len == PART_BLOCKS) {
         part = malloc(sizeof *part);
-        CHECK(part != NULL);
+        CHECK(part != nullptr);
         part->next = deferred_free->parts;
         part->len = 0;
         deferred_free->parts = part;

@@ -56,7 +56,7 @@ bool guards_layout_known(struct raft *raft)
     raft_set_max_catch_up_round_duration(raft, 0x69696969);
     bool known = raft->legacy.snapshot_threshold == 0x5a5a5a5a && raft->max_inflight_entries == 0x3c3c3c3c &&
                  raft->max_catch_up_round_duration == 0x69696969 && raft->trail.offset == 0 &&
-                 raft->trail.snapshot.index == 0 && raft->state == RAFT_FOLLOWER && raft->legacy.change == NULL &&
+                 raft->trail.snapshot.index == 0 && raft->state == RAFT_FOLLOWER && raft->legacy.change == nullptr &&
                  raft_last_index(raft) == 0 && !raft->snapshot.installing;
     raft_set_snapshot_threshold(raft, threshold);
     raft_set_max_inflight_entries(raft, inflight);
@@ -87,7 +87,7 @@ const struct raft_server *guards_server(const struct raft *raft, raft_id id)
             return &raft->configuration.servers[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct encoded_server { /* one server of an encoded configuration */
@@ -103,7 +103,7 @@ static bool encoded_server_take(const uint8_t **at, const uint8_t *end, struct e
     server->id = bytes_get_u64(*at);
     server->address = (const char *)*at + 8;
     const uint8_t *zero = memchr(*at + 8, 0, (size_t)(end - *at - 8));
-    if (server->id == 0 || zero == NULL || end - zero < 2 || zero[1] > RAFT_SPARE) {
+    if (server->id == 0 || zero == nullptr || end - zero < 2 || zero[1] > RAFT_SPARE) {
         return false;
     }
     *at = zero + 2;
@@ -116,7 +116,7 @@ bool guards_configuration_valid(const void *bytes, size_t len)
 {
     struct encoded_server servers[LIMIT_MEMBERS];
     const uint8_t *at = bytes;
-    if (bytes == NULL || len < 9 || at[0] != 1) {
+    if (bytes == nullptr || len < 9 || at[0] != 1) {
         return false;
     }
     const uint8_t *end = at + len;
@@ -143,13 +143,13 @@ void guards_free_message(struct raft_message *message)
     if (message->type == RAFT_APPEND_ENTRIES && message->append_entries.n_entries > 0) {
         raft_free(message->append_entries.entries[0].batch);
         raft_free(message->append_entries.entries);
-        message->append_entries.entries = NULL;
+        message->append_entries.entries = nullptr;
         message->append_entries.n_entries = 0;
     } else if (message->type == RAFT_INSTALL_SNAPSHOT) {
         raft_configuration_close(&message->install_snapshot.conf);
         raft_configuration_init(&message->install_snapshot.conf);
         raft_free(message->install_snapshot.data.base);
-        message->install_snapshot.data.base = NULL;
+        message->install_snapshot.data.base = nullptr;
     }
 }
 
@@ -216,7 +216,7 @@ static bool guard_02_stale_prev(struct guards *guards, struct raft_append_entrie
     } else if (append->n_entries > 0) {
         raft_free(append->entries[0].batch);
         raft_free(append->entries);
-        append->entries = NULL;
+        append->entries = nullptr;
         append->n_entries = 0;
     }
     append->prev_log_index = snapshot;
@@ -263,7 +263,7 @@ static void guard_04_commit_first(struct guards *guards, const struct raft_messa
     }
     if (commit > raft->commit_index) {
         struct raft_message empty = *message;
-        empty.append_entries.entries = NULL;
+        empty.append_entries.entries = nullptr;
         empty.append_entries.n_entries = 0;
         empty.append_entries.leader_commit = commit;
         guard_05_clamp(guards, &empty.append_entries);
@@ -289,7 +289,7 @@ static void copy_part(const struct raft_append_entries *whole, unsigned from, un
     }
     uint8_t *batch = raft_malloc(bytes == 0 ? 1 : bytes);
     struct raft_entry *entries = raft_malloc((to - from) * sizeof *entries);
-    CHECK(batch != NULL && entries != NULL);
+    CHECK(batch != nullptr && entries != nullptr);
     part->entries = entries;
     part->n_entries = to - from;
     uint8_t *at = batch;
@@ -425,7 +425,7 @@ static bool guard_06_install(struct guards *guards, struct raft_message *message
     }
     guards_close(guards); /* replaces an older held message */
     guards->held = *message;
-    guards->held.server_address = NULL;
+    guards->held.server_address = nullptr;
     guards->has_held = true;
     return true;
 }
@@ -459,7 +459,7 @@ bool guards_release_held(struct guards *guards)
     const struct raft_server *server = guards_server(guards->raft, message.server_id);
     /* The sender may not be in the local configuration yet. A placeholder will do, because libraft's addresses are
      * never dialled. */
-    message.server_address = server != NULL ? server->address : "?";
+    message.server_address = server != nullptr ? server->address : "?";
     receive_install_snapshot(guards, &message); /* checks again with guard 1, as the term may have risen */
     return true;
 }
@@ -499,7 +499,7 @@ static void guard_16_promotion(struct guards *guards, struct raft_message *messa
 {
     struct raft *raft = guards->raft;
     struct raft_server *self = (struct raft_server *)guards_server(raft, raft->id);
-    if (!guard_on(guards, 16) || self == NULL || self->role == RAFT_VOTER || raft->state != RAFT_FOLLOWER) {
+    if (!guard_on(guards, 16) || self == nullptr || self->role == RAFT_VOTER || raft->state != RAFT_FOLLOWER) {
         deliver(guards, message);
         return;
     }
@@ -512,7 +512,7 @@ static void guard_16_promotion(struct guards *guards, struct raft_message *messa
     self->role = RAFT_VOTER;
     deliver(guards, message);
     self = (struct raft_server *)guards_server(raft, raft->id);
-    if (self != NULL) {
+    if (self != nullptr) {
         self->role = role;
     }
 }
@@ -570,7 +570,7 @@ static bool guard_09_snapshot_term(const struct guards *guards, struct raft_mess
 {
     const struct raft *raft = guards->raft;
     const struct raft_server *server = guards_server(raft, message->server_id);
-    if (raft->state != RAFT_LEADER || server == NULL || message->install_snapshot.term != raft->current_term) {
+    if (raft->state != RAFT_LEADER || server == nullptr || message->install_snapshot.term != raft->current_term) {
         return false;
     }
     message->server_address = server->address;
@@ -596,7 +596,7 @@ static void guard_10_pre_vote_term(const struct guards *guards, struct raft_requ
 static void guard_18_resend(struct guards *guards, raft_id id, struct raft_append_entries *append)
 {
     const struct raft_server *server = guards_server(guards->raft, id);
-    if (!guard_on(guards, 18) || server == NULL) {
+    if (!guard_on(guards, 18) || server == nullptr) {
         return;
     }
     size_t position = (size_t)(server - guards->raft->configuration.servers);
@@ -652,7 +652,7 @@ static const char *guard_11_snapshot_settled(const struct guards *guards)
 {
     const struct raft *raft = guards->raft;
     if (!guard_on(guards, 11)) {
-        return NULL;
+        return nullptr;
     }
     if (raft->configuration_uncommitted_index != 0) {
         return "a membership change is not committed";
@@ -666,7 +666,7 @@ static const char *guard_11_snapshot_settled(const struct guards *guards)
     if (raft->configuration_committed_index > raft->last_applied) {
         return "the latest membership change is not applied";
     }
-    return NULL;
+    return nullptr;
 }
 
 static const char *guard_12_snapshot_followers(const struct guards *guards)
@@ -674,7 +674,7 @@ static const char *guard_12_snapshot_followers(const struct guards *guards)
     const struct raft *raft = guards->raft;
     if (!guard_on(guards, 12) || raft->state != RAFT_LEADER ||
         guards->world->log_bytes(guards->arg) > GUARD_LOG_BYTES) {
-        return NULL;
+        return nullptr;
     }
     if (guards->world->install_recent(guards->arg, 0)) {
         return "a snapshot is being sent to a member";
@@ -689,20 +689,20 @@ static const char *guard_12_snapshot_followers(const struct guards *guards)
             return "a member still needs entries that a snapshot would drop";
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 const char *guards_snapshot_busy(const struct guards *guards)
 {
     const char *reason = guard_11_snapshot_settled(guards);
-    return reason != NULL ? reason : guard_12_snapshot_followers(guards);
+    return reason != nullptr ? reason : guard_12_snapshot_followers(guards);
 }
 
 bool guards_snapshot_lacks_disk(const struct guards *guards)
 {
     const struct raft *raft = guards->raft;
     return raft->last_stored < raft->last_applied && raft->configuration_uncommitted_index == 0 &&
-           guard_12_snapshot_followers(guards) == NULL;
+           guard_12_snapshot_followers(guards) == nullptr;
 }
 
 static bool guard_13_append_index(struct guards *guards, raft_index next_index)
@@ -772,7 +772,7 @@ static bool guard_14_sole_voter(const struct guards *guards, raft_id id, const s
         raft_configuration_close(&configuration);
         return only;
     }
-    return log->snapshot_configuration != NULL && only_voter(log->snapshot_configuration, id);
+    return log->snapshot_configuration != nullptr && only_voter(log->snapshot_configuration, id);
 }
 
 bool guards_sole_voter(const struct guards *guards, raft_id id, const struct guards_log *log)

@@ -8,8 +8,8 @@ static struct slice member_boot_id(const struct replica *replica, const struct m
     if (member->is_self) {
         return slice_of(replica->options.boot_id);
     }
-    const struct frame_health *report = member->peer != NULL ? member_health_get(replica, member) : NULL;
-    return report != NULL ? report->boot_id : (struct slice){0};
+    const struct frame_health *report = member->peer != nullptr ? member_health_get(replica, member) : nullptr;
+    return report != nullptr ? report->boot_id : (struct slice){0};
 }
 
 bool boot_ids_collect(struct replica *replica, struct command *command)

@@ -19,12 +19,12 @@ static uint64_t key_of(struct slice host, struct slice agent)
 static struct sighting *find(const struct seen *seen, uint64_t key)
 {
     struct hashed_link *link = hashed_first(&seen->by_key, key);
-    return link == NULL ? NULL : OWNER_OF(link, struct sighting, hashed);
+    return link == nullptr ? nullptr : OWNER_OF(link, struct sighting, hashed);
 }
 
 static struct sighting *sighting_of(struct chain_link *link)
 {
-    return link == NULL ? NULL : OWNER_OF(link, struct sighting, link);
+    return link == nullptr ? nullptr : OWNER_OF(link, struct sighting, link);
 }
 
 static void drop_oldest(struct seen *seen)
@@ -39,12 +39,12 @@ static struct sighting *note(struct replica *replica, uint64_t key, int64_t wall
 {
     struct seen *seen = replica->seen;
     struct sighting *sighting = find(seen, key);
-    if (sighting == NULL) {
+    if (sighting == nullptr) {
         if (seen->by_time.n >= KEEP_MOST) {
             drop_oldest(seen);
         }
         sighting = calloc(1, sizeof *sighting);
-        CHECK(sighting != NULL);
+        CHECK(sighting != nullptr);
         hashed_put(&seen->by_key, &sighting->hashed, key);
     }
     chain_remove(&sighting->link);
@@ -74,8 +74,8 @@ const struct sighting *seen_find(const struct replica *replica, const struct age
 
 int64_t replica_agent_seen_wall_ms(struct replica *replica, const struct agent_image *agent)
 {
-    const struct sighting *sighting = agent->state == AGENT_UP ? seen_find(replica, agent) : NULL;
-    return sighting != NULL && sighting->wall_ms > agent->seen_wall_ms ? sighting->wall_ms : agent->seen_wall_ms;
+    const struct sighting *sighting = agent->state == AGENT_UP ? seen_find(replica, agent) : nullptr;
+    return sighting != nullptr && sighting->wall_ms > agent->seen_wall_ms ? sighting->wall_ms : agent->seen_wall_ms;
 }
 
 /* Sends the other members the keys of the agents whose heartbeats this node has recorded since the last call. A lost
@@ -86,7 +86,7 @@ static void tell_members(struct replica *replica)
     buffer_init(&keys);
     size_t n = 0;
     for (struct sighting *sighting = sighting_of(replica->seen->by_time.last);
-         sighting != NULL && sighting->is_untold && n < LIMIT_AGENTS;
+         sighting != nullptr && sighting->is_untold && n < LIMIT_AGENTS;
          sighting = sighting_of(sighting->link.previous), n++) {
         sighting->is_untold = false;
         buffer_append(&keys, &sighting->hashed.hash, sizeof sighting->hashed.hash);
@@ -94,7 +94,7 @@ static void tell_members(struct replica *replica)
     const struct frame frame = {.kind = FRAME_SEEN, .seen = {.keys = (const void *)keys.base, .n_keys = n}};
     for (size_t i = 0; n > 0 && i < replica->members.n; i++) {
         const struct member *member = replica->members.list[i];
-        if (member->peer != NULL && !peer_send(member->peer, &frame)) {
+        if (member->peer != nullptr && !peer_send(member->peer, &frame)) {
             continue;
         }
     }
@@ -110,14 +110,14 @@ void seen_tick(struct replica *replica)
     }
     seen->told_ns = now_ns;
     tell_members(replica);
-    while (seen->by_time.first != NULL && now_ns - sighting_of(seen->by_time.first)->at_ns >= KEEP_NS) {
+    while (seen->by_time.first != nullptr && now_ns - sighting_of(seen->by_time.first)->at_ns >= KEEP_NS) {
         drop_oldest(seen);
     }
 }
 
 void seen_close(struct replica *replica)
 {
-    while (replica->seen->by_time.first != NULL) {
+    while (replica->seen->by_time.first != nullptr) {
         drop_oldest(replica->seen);
     }
     hashed_close(&replica->seen->by_key);

@@ -55,7 +55,7 @@ static void on_event(void *arg, const struct event *event)
 {
     struct replica *replica = arg;
     wait_wakeup_event(replica, event);
-    if (replica->options.event != NULL) {
+    if (replica->options.event != nullptr) {
         replica->options.event(replica->options.arg, event);
     }
 }
@@ -97,13 +97,13 @@ static void apply_commands(struct replica *replica, const struct entry *entry, r
     for (size_t i = 0; i < entry->n_commands; i++) {
         struct outcome outcome = {0};
         lock_table_apply(replica->table, &context, &entry->commands[i], &outcome);
-        note_outcome(replica, &entry->commands[i], &outcome, batch != NULL);
-        if (batch != NULL) {
+        note_outcome(replica, &entry->commands[i], &outcome, batch != nullptr);
+        if (batch != nullptr) {
             batches_outcome(replica, batch, i, &outcome);
         }
     }
     note_changes(replica, entry, &before);
-    if (batch != NULL) {
+    if (batch != nullptr) {
         clock_applied(replica, batch->number);
         reads_barrier_applied(replica, batch);
     }
@@ -114,7 +114,7 @@ static void apply_commands(struct replica *replica, const struct entry *entry, r
 int apply_entry(struct raft_fsm *fsm, const struct raft_buffer *buf, void **result)
 {
     struct replica *replica = fsm->data;
-    *result = NULL;
+    *result = nullptr;
     if (replica->dead) {
         /* The node has failed and is about to exit. Here and after the fatal errors below, the result is still 0,
          * because libraft would free the entries twice if apply returned an error. */
@@ -138,7 +138,7 @@ int apply_entry(struct raft_fsm *fsm, const struct raft_buffer *buf, void **resu
     }
     apply_commands(replica, &entry, index);
     log_state_hash(replica, index);
-    if (replica->options.applied != NULL) {
+    if (replica->options.applied != nullptr) {
         replica->options.applied(replica->options.arg, index, replica->table);
     }
     return 0;

@@ -66,7 +66,7 @@ static bool packing_append(struct packing *packing, const struct command *comman
     if (batch->n_items == packing->capacity) {
         packing->capacity = packing->capacity == 0 ? 16 : packing->capacity * 2;
         batch->items = realloc(batch->items, packing->capacity * sizeof batch->items[0]);
-        CHECK(batch->items != NULL);
+        CHECK(batch->items != nullptr);
     }
     batch->items[batch->n_items++] = *item;
     return true;
@@ -95,7 +95,7 @@ static bool packing_add(struct replica *replica, struct packing *packing, const 
     if (command.kind == COMMAND_RENEW && command.renew.phase == PHASE_REBOOTING) {
         voter_facts_resolve(replica, &command.renew.reboot, voters);
     }
-    if (item->waiter != NULL) {
+    if (item->waiter != nullptr) {
         facts_refresh(replica, packing->stamp.wall, &command.acquire);
         command.acquire.wait_age = waiter_age(item->waiter, replica_now_ns(replica));
     } else {
@@ -118,7 +118,7 @@ static bool pack_own(struct replica *replica, struct packing *packing)
     struct operations *operations = replica->operations;
     struct operation *operation = operation_of(operations->queued.first);
     struct outcome outcome;
-    if (operation == NULL) {
+    if (operation == nullptr) {
         return false;
     }
     if (!feature_version_allows(replica, &operation->command)) {
@@ -141,13 +141,13 @@ static bool pack_own(struct replica *replica, struct packing *packing)
 
 static bool pack_waiter(struct replica *replica, struct packing *packing, struct chain *called)
 {
-    if (called->first == NULL) {
+    if (called->first == nullptr) {
         return false;
     }
     struct waiter *waiter = OWNER_OF(called->first, struct waiter, turn);
     const struct command command = {.kind = COMMAND_ACQUIRE, .acquire = waiter->command};
     if (!feature_version_allows(replica, &command)) {
-        wait_ops_answer(replica, waiter, OPERATION_NOT_READY, NULL);
+        wait_ops_answer(replica, waiter, OPERATION_NOT_READY, nullptr);
         return true;
     }
     struct outcome outcome;
@@ -166,7 +166,7 @@ static bool pack_waiter(struct replica *replica, struct packing *packing, struct
 static bool pack_overturned(struct replica *replica, struct packing *packing)
 {
     struct refusal *refusal;
-    while ((refusal = refusals_first_overturned(replica)) != NULL) {
+    while ((refusal = refusals_first_overturned(replica)) != nullptr) {
         if (!packing_add(replica, packing, refusal->command, &refusal->item)) {
             return false;
         }
@@ -180,7 +180,7 @@ static bool pack_overturned(struct replica *replica, struct packing *packing)
 static bool pack_foreign(struct replica *replica, struct packing *packing)
 {
     struct operations *operations = replica->operations;
-    if (operations->foreign.first == NULL) {
+    if (operations->foreign.first == nullptr) {
         return false;
     }
     struct passed *passed = OWNER_OF(operations->foreign.first, struct passed, link);
@@ -197,7 +197,7 @@ static bool pack_foreign(struct replica *replica, struct packing *packing)
         chain_remove(&passed->link);
     }
     if (!allowed) {
-        forward_answer(replica, passed, number, OPERATION_NOT_READY, NULL);
+        forward_answer(replica, passed, number, OPERATION_NOT_READY, nullptr);
     } else if (is_unchanged) {
         forward_answer(replica, passed, number, OPERATION_APPLIED, &outcome);
     }
@@ -207,7 +207,7 @@ static bool pack_foreign(struct replica *replica, struct packing *packing)
 static struct batch *batch_new(struct replica *replica)
 {
     struct batch *batch = calloc(1, sizeof *batch);
-    CHECK(batch != NULL);
+    CHECK(batch != nullptr);
     batch->number = ++replica->operations->next_batch;
     batch->deadline_ns = replica_now_ns(replica) + replica->options.commit_timeout_ms * NS_PER_MS;
     return batch;
@@ -225,12 +225,12 @@ static void batch_answer(struct replica *replica, struct batch *batch, enum oper
     for (size_t i = 0; i < batch->n_items; i++) {
         struct item item = batch->items[i];
         batch->items[i] = (struct item){0};
-        if (item.own != NULL) {
-            operation_answer(replica, item.own, status, NULL);
-        } else if (item.from != NULL) {
-            forward_answer(replica, item.from, item.number, status, NULL);
-        } else if (item.waiter != NULL) {
-            wait_ops_answer(replica, item.waiter, status, NULL);
+        if (item.own != nullptr) {
+            operation_answer(replica, item.own, status, nullptr);
+        } else if (item.from != nullptr) {
+            forward_answer(replica, item.from, item.number, status, nullptr);
+        } else if (item.waiter != nullptr) {
+            wait_ops_answer(replica, item.waiter, status, nullptr);
         }
     }
 }
@@ -257,7 +257,7 @@ static struct raft_buffer encode_entry(struct replica *replica, const struct bat
     buffer_init(&bytes);
     entry_encode_with(&entry, commands, &bytes);
     struct raft_buffer buffer = {.base = raft_malloc(bytes.len), .len = bytes.len};
-    CHECK(buffer.base != NULL && bytes.len % 8 == 0 && bytes.len <= LIMIT_ENTRY_BYTES);
+    CHECK(buffer.base != nullptr && bytes.len % 8 == 0 && bytes.len <= LIMIT_ENTRY_BYTES);
     memcpy(buffer.base, bytes.base, bytes.len);
     buffer_close(&bytes);
     return buffer;
@@ -274,7 +274,7 @@ static void batch_propose(struct replica *replica, struct batch *batch, const st
     struct raft_buffer buffer = encode_entry(replica, batch, commands, stamp);
     batch->index = raft_last_index(raft) + 1;
     raft_set_heartbeat_timeout(raft, 0);
-    int rv = raft_apply(raft, &batch->request, &buffer, 1, NULL);
+    int rv = raft_apply(raft, &batch->request, &buffer, 1, nullptr);
     raft_set_heartbeat_timeout(raft, replica->options.heartbeat_ms);
     if (rv != 0) {
         raft_free(buffer.base);
@@ -284,7 +284,7 @@ static void batch_propose(struct replica *replica, struct batch *batch, const st
     }
     batch->in_flight = rv == 0;
     struct batch **link = &replica->operations->batches;
-    while (*link != NULL) {
+    while (*link != nullptr) {
         link = &(*link)->next;
     }
     *link = batch;
@@ -356,8 +356,8 @@ static bool has_requests(const struct replica *replica)
 {
     const struct operations *operations = replica->operations;
     const struct waiters *waiters = replica->waiters;
-    return waiters->called_first.first != NULL || waiters->called.first != NULL || operations->queued.first != NULL ||
-           operations->foreign.first != NULL || refusals_first_overturned(replica) != NULL;
+    return waiters->called_first.first != nullptr || waiters->called.first != nullptr || operations->queued.first != nullptr ||
+           operations->foreign.first != nullptr || refusals_first_overturned(replica) != nullptr;
 }
 
 /* True if an entry is needed because a pause of a job, or a drain of a host (no new runs there), is due to begin or end
@@ -382,9 +382,9 @@ static bool needs_entry(struct replica *replica, struct stamp stamp)
 static bool propose(struct replica *replica)
 {
     struct packing packing = {.stamp = stamp_now(replica)};
-    const struct command *ticks = NULL;
+    const struct command *ticks = nullptr;
     size_t n_ticks = ticks_collect(replica, packing.stamp.wall, &ticks);
-    const struct command *timeouts = NULL;
+    const struct command *timeouts = nullptr;
     size_t n_timeouts = timeouts_collect(replica, packing.stamp.wall, ticks_serving_since_ns(replica), &timeouts);
     struct command put_node;
     bool has_node = ticks_serving_since_ns(replica) != 0 && boot_ids_collect(replica, &put_node);
@@ -467,7 +467,7 @@ void batches_turn(struct replica *replica)
 void batches_free_retired(struct replica *replica)
 {
     struct operations *operations = replica->operations;
-    while (operations->retired != NULL) {
+    while (operations->retired != nullptr) {
         struct batch *batch = operations->retired;
         operations->retired = batch->next;
         batch_free(batch);
@@ -479,10 +479,10 @@ void batches_free_retired(struct replica *replica)
 struct batch *batches_find(struct replica *replica, const struct entry *entry)
 {
     if (memcmp(entry->run_id, replica->run_id, sizeof entry->run_id) != 0) {
-        return NULL;
+        return nullptr;
     }
     struct batch *batch = replica->operations->batches;
-    while (batch != NULL && batch->number != entry->batch) {
+    while (batch != nullptr && batch->number != entry->batch) {
         batch = batch->next;
     }
     return batch;
@@ -495,11 +495,11 @@ void batches_outcome(struct replica *replica, struct batch *batch, size_t i, con
     }
     struct item item = batch->items[i];
     batch->items[i] = (struct item){0};
-    if (item.own != NULL) {
+    if (item.own != nullptr) {
         operation_answer(replica, item.own, OPERATION_APPLIED, outcome);
-    } else if (item.from != NULL) {
+    } else if (item.from != nullptr) {
         forward_answer(replica, item.from, item.number, OPERATION_APPLIED, outcome);
-    } else if (item.waiter != NULL) {
+    } else if (item.waiter != nullptr) {
         wait_ops_outcome(replica, item.waiter, outcome);
     }
 }
@@ -522,7 +522,7 @@ static void batch_retire(struct replica *replica, struct batch **link)
 void batches_applied(struct replica *replica, struct batch *batch, raft_index index)
 {
     struct batch **link = &replica->operations->batches;
-    while (*link != NULL) {
+    while (*link != nullptr) {
         struct batch *other = *link;
         if (other == batch) {
             batch_retire(replica, link);
@@ -540,7 +540,7 @@ void batches_applied(struct replica *replica, struct batch *batch, raft_index in
 void batches_leadership_lost(struct replica *replica)
 {
     struct operations *operations = replica->operations;
-    for (struct batch *batch = operations->batches; batch != NULL; batch = batch->next) {
+    for (struct batch *batch = operations->batches; batch != nullptr; batch = batch->next) {
         batch->in_flight = false;
         reads_detach(replica, batch);
     }
@@ -557,10 +557,10 @@ static void expire_own(struct replica *replica, struct batch *batch, uint64_t no
 {
     for (size_t i = 0; i < batch->n_items; i++) {
         const struct item *item = &batch->items[i];
-        struct operation *own = item->waiter != NULL ? item->waiter->own : item->own;
-        if (own != NULL && now_ns >= own->deadline_ns) {
+        struct operation *own = item->waiter != nullptr ? item->waiter->own : item->own;
+        if (own != nullptr && now_ns >= own->deadline_ns) {
             batch->items[i] = (struct item){0};
-            operation_answer(replica, own, OPERATION_UNKNOWN, NULL);
+            operation_answer(replica, own, OPERATION_UNKNOWN, nullptr);
         }
     }
 }
@@ -568,7 +568,7 @@ static void expire_own(struct replica *replica, struct batch *batch, uint64_t no
 void batches_tick(struct replica *replica, uint64_t now_ns)
 {
     struct batch **link = &replica->operations->batches;
-    while (*link != NULL) {
+    while (*link != nullptr) {
         struct batch *batch = *link;
         expire_own(replica, batch, now_ns);
         if (!batch->in_flight && now_ns >= batch->deadline_ns) {
@@ -584,10 +584,10 @@ void batches_tick(struct replica *replica, uint64_t now_ns)
 
 bool batches_pending(const struct replica *replica)
 {
-    for (const struct batch *batch = replica->operations->batches; batch != NULL; batch = batch->next) {
+    for (const struct batch *batch = replica->operations->batches; batch != nullptr; batch = batch->next) {
         for (size_t i = 0; i < batch->n_items; i++) {
             const struct item *item = &batch->items[i];
-            if (item->own != NULL || item->from != NULL || item->waiter != NULL) {
+            if (item->own != nullptr || item->from != nullptr || item->waiter != nullptr) {
                 return true;
             }
         }
@@ -597,7 +597,7 @@ bool batches_pending(const struct replica *replica)
 
 void batches_answer_all(struct replica *replica)
 {
-    for (struct batch *batch = replica->operations->batches; batch != NULL; batch = batch->next) {
+    for (struct batch *batch = replica->operations->batches; batch != nullptr; batch = batch->next) {
         batch_answer(replica, batch, OPERATION_UNKNOWN);
     }
 }
@@ -605,10 +605,10 @@ void batches_answer_all(struct replica *replica)
 /* Frees a list of batches, but not their waiters, which the wait queue owns. */
 static void free_batches(struct batch *batch)
 {
-    while (batch != NULL) {
+    while (batch != nullptr) {
         struct batch *next = batch->next;
         for (size_t i = 0; i < batch->n_items; i++) {
-            if (batch->items[i].from != NULL) {
+            if (batch->items[i].from != nullptr) {
                 forward_forget(batch->items[i].from);
             }
         }
@@ -622,5 +622,5 @@ void batches_free(struct replica *replica)
     struct operations *operations = replica->operations;
     free_batches(operations->batches);
     free_batches(operations->retired);
-    operations->batches = operations->retired = NULL;
+    operations->batches = operations->retired = nullptr;
 }

@@ -12,12 +12,12 @@ uint64_t confirm_next_round(const struct replica *replica)
 static struct member *voter_at(struct replica *replica, unsigned i)
 {
     const struct raft_server *server = &replica->raft.configuration.servers[i];
-    return server->role == RAFT_VOTER ? member_by_id(replica, server->id) : NULL;
+    return server->role == RAFT_VOTER ? member_by_id(replica, server->id) : nullptr;
 }
 
 static uint64_t round_of(const struct replica *replica, const struct member *voter)
 {
-    if (voter == NULL) {
+    if (voter == nullptr) {
         return 0;
     }
     return voter->is_self ? replica->confirm->started : voter->confirmed_round;
@@ -50,7 +50,7 @@ uint64_t confirm_newest_round(struct replica *replica)
 static void send_frame(const struct member *member, struct frame_confirm confirm)
 {
     const struct frame frame = {.kind = FRAME_CONFIRM, .confirm = confirm};
-    if (member->peer == NULL || !peer_send(member->peer, &frame)) {
+    if (member->peer == nullptr || !peer_send(member->peer, &frame)) {
         return; /* a lost frame does no harm, because a later round replaces this one */
     }
 }
@@ -67,7 +67,7 @@ void confirm_start_round(struct replica *replica)
     confirm->started_ns = now_ns;
     for (unsigned i = 0; i < replica->raft.configuration.n; i++) {
         const struct member *voter = voter_at(replica, i);
-        if (voter != NULL) {
+        if (voter != nullptr) {
             send_frame(voter, (struct frame_confirm){.term = replica->raft.current_term, .round = confirm->started});
         }
     }

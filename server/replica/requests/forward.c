@@ -40,14 +40,14 @@ static size_t fill_frame(const struct replica *replica, struct frame_operation *
     const struct operations *operations = replica->operations;
     size_t capacity = 64;
     struct frame_operation *list = malloc(capacity * sizeof *list);
-    CHECK(list != NULL);
+    CHECK(list != nullptr);
     size_t n = 0;
     size_t bytes = REPLICA_FRAME_HEAD_BYTES;
-    for (struct operation *operation = operation_of(operations->queued.first); operation != NULL;
+    for (struct operation *operation = operation_of(operations->queued.first); operation != nullptr;
          operation = operation_of(operation->link.next)) {
         struct frame_operation next = {
             .number = operations->next_number + n + 1, .command = operation->command, .permit = operation->permit};
-        next.wait_ms = operation->waiter == NULL ? 0 : wait_ops_left_ms(replica, operation->waiter);
+        next.wait_ms = operation->waiter == nullptr ? 0 : wait_ops_left_ms(replica, operation->waiter);
         bytes += frame_operation_size(&next);
         if (bytes > LIMIT_FRAME_OPERATIONS_BYTES) {
             break;
@@ -55,7 +55,7 @@ static size_t fill_frame(const struct replica *replica, struct frame_operation *
         if (n == capacity) {
             capacity *= 2;
             list = realloc(list, capacity * sizeof *list);
-            CHECK(list != NULL);
+            CHECK(list != nullptr);
         }
         list[n++] = next;
     }
@@ -87,7 +87,7 @@ static bool send_frame(struct replica *replica, struct member *leader)
             operation->number = ++operations->next_number;
             operation->to = leader->id;
             operation->state = OPERATION_PASSED;
-            if (operation->waiter != NULL) {
+            if (operation->waiter != nullptr) {
                 wait_ops_passed(replica, operation->waiter, leader->id);
             } else {
                 operation_insert_by_deadline(&operations->passed, operation);
@@ -105,21 +105,21 @@ static bool may_linger(const struct replica *replica)
 {
     const struct operations *operations = replica->operations;
     const struct operation *operation = operation_of(operations->queued.first);
-    while (operation != NULL && operation->command.kind == COMMAND_HEARTBEAT &&
+    while (operation != nullptr && operation->command.kind == COMMAND_HEARTBEAT &&
            operation->command.heartbeat.revision != 0) {
         operation = operation_of(operation->link.next);
     }
-    return operation == NULL && replica_now_ns(replica) - operations->forwarded_ns < REPLICA_TICK_MS * NS_PER_MS;
+    return operation == nullptr && replica_now_ns(replica) - operations->forwarded_ns < REPLICA_TICK_MS * NS_PER_MS;
 }
 
 void forward_send(struct replica *replica)
 {
     struct member *leader = replica_leader(replica);
-    if (leader == NULL || !member_reachable(leader) || !feature_version_may_serve(replica) ||
+    if (leader == nullptr || !member_reachable(leader) || !feature_version_may_serve(replica) ||
         replica_now_ns(replica) < replica->operations->hold_ns || may_linger(replica)) {
         return;
     }
-    while (replica->operations->queued.first != NULL && send_frame(replica, leader)) {
+    while (replica->operations->queued.first != nullptr && send_frame(replica, leader)) {
     }
 }
 
@@ -129,16 +129,16 @@ static struct operation *take_passed(struct replica *replica, const struct membe
 {
     struct operations *operations = replica->operations;
     const struct waiter *waiter = waiters_find(replica->waiters, member->id, number, true);
-    if (waiter != NULL) {
+    if (waiter != nullptr) {
         return waiter->own;
     }
     struct operation *operation =
         operation_of(operations->passed.first); /* outcomes mostly arrive in order, so the search is short */
-    while (operation != NULL && operation->number != number) {
+    while (operation != nullptr && operation->number != number) {
         operation = operation_of(operation->link.next);
     }
-    if (operation == NULL || operation->to != member->id) {
-        return NULL;
+    if (operation == nullptr || operation->to != member->id) {
+        return nullptr;
     }
     chain_remove(&operation->link);
     return operation;
@@ -148,7 +148,7 @@ static void take_result(struct replica *replica, const struct member *member,
                         const struct frame_operation_result *result)
 {
     struct operation *operation = take_passed(replica, member, result->number);
-    if (operation == NULL || (result->status == OPERATION_NO_LEADER && operation_queue_again(replica, operation))) {
+    if (operation == nullptr || (result->status == OPERATION_NO_LEADER && operation_queue_again(replica, operation))) {
         return;
     }
     bool applied = result->status == OPERATION_APPLIED;
@@ -159,11 +159,11 @@ static void take_result(struct replica *replica, const struct member *member,
     if (applied && !outcome_answers(&outcome, &operation->command)) {
         log_warning(replica->options.log, "a member sent an outcome that doesn't match the operation",
                     LOG_U64("operation", result->number));
-        operation_answer(replica, operation, OPERATION_UNKNOWN, NULL);
-    } else if (operation->waiter != NULL && !applied) {
-        operation_answer(replica, operation, wait_ops_status(replica, operation->waiter, result->status), NULL);
+        operation_answer(replica, operation, OPERATION_UNKNOWN, nullptr);
+    } else if (operation->waiter != nullptr && !applied) {
+        operation_answer(replica, operation, wait_ops_status(replica, operation->waiter, result->status), nullptr);
     } else {
-        operation_answer(replica, operation, result->status, applied ? &outcome : NULL);
+        operation_answer(replica, operation, result->status, applied ? &outcome : nullptr);
     }
 }
 
@@ -182,11 +182,11 @@ void forward_take_outcomes(struct replica *replica, const struct member *member,
 void forward_stream_lost(struct replica *replica, const struct member *member)
 {
     struct operation *operation = operation_of(replica->operations->passed.first);
-    while (operation != NULL) {
+    while (operation != nullptr) {
         struct operation *next = operation_of(operation->link.next);
         if (operation->to == member->id) {
             chain_remove(&operation->link);
-            operation_answer(replica, operation, OPERATION_UNKNOWN, NULL);
+            operation_answer(replica, operation, OPERATION_UNKNOWN, nullptr);
         }
         operation = next;
     }
@@ -197,7 +197,7 @@ void forward_leave_old_leader(struct replica *replica)
 {
     struct operations *operations = replica->operations;
     struct chain left = {0};
-    for (struct operation *operation = operation_of(operations->passed.first), *next; operation != NULL;
+    for (struct operation *operation = operation_of(operations->passed.first), *next; operation != nullptr;
          operation = next) {
         next = operation_of(operation->link.next);
         if (operation->to != replica->seen_leader) {
@@ -205,10 +205,10 @@ void forward_leave_old_leader(struct replica *replica)
             chain_append(&left, &operation->link);
         }
     }
-    while (left.first != NULL) {
+    while (left.first != nullptr) {
         struct operation *operation = operation_of(left.first);
         chain_remove(&operation->link);
-        operation_answer(replica, operation, OPERATION_UNKNOWN, NULL);
+        operation_answer(replica, operation, OPERATION_UNKNOWN, nullptr);
     }
 }
 
@@ -247,12 +247,12 @@ static bool waits(const struct frame_operation *operation)
 static struct passed *passed_new(const struct member *member, const struct frame_operations *frame, size_t n)
 {
     struct passed *passed = calloc(1, sizeof *passed);
-    CHECK(passed != NULL);
+    CHECK(passed != nullptr);
     passed->member_id = member->id;
     memcpy(passed->run_id, frame->run_id, sizeof passed->run_id);
     arena_init(&passed->arena, 0);
     passed->operations = arena_alloc(&passed->arena, n * sizeof passed->operations[0]);
-    CHECK(passed->operations != NULL);
+    CHECK(passed->operations != nullptr);
     for (size_t i = 0; i < frame->n_operations; i++) {
         if (waits(&frame->operations[i])) {
             continue;
@@ -280,8 +280,8 @@ static bool may_be_passed(const struct frame_operations *frame)
 
 static bool is_permitted(const struct replica *replica, const struct frame_operation *operation)
 {
-    return operation->permit == NULL ? !replica->options.wants_permits
-                                     : permit_refuse(operation->permit, &operation->command) == NULL;
+    return operation->permit == nullptr ? !replica->options.wants_permits
+                                     : permit_refuse(operation->permit, &operation->command) == nullptr;
 }
 
 /* Refuses the operations that their clients' API tokens don't allow. Copies the others to `kept`, which has room for
@@ -290,7 +290,7 @@ static size_t refuse_forbidden(struct replica *replica, struct member *member, c
                                struct frame_operation *kept)
 {
     size_t n = 0;
-    const struct permit *refused = NULL;
+    const struct permit *refused = nullptr;
     for (size_t i = 0; i < frame->n_operations; i++) {
         const struct frame_operation *operation = &frame->operations[i];
         if (is_permitted(replica, operation)) {
@@ -304,7 +304,7 @@ static size_t refuse_forbidden(struct replica *replica, struct member *member, c
     if (n < frame->n_operations) {
         log_warning(replica->options.log, "a member forwarded a request that its client's API token doesn't allow",
                     LOG_TEXT("peer", member->address.name), LOG_U64("operations", frame->n_operations - n),
-                    LOG_SLICE("token_name", refused == NULL ? slice_of("") : refused->name));
+                    LOG_SLICE("token_name", refused == nullptr ? slice_of("") : refused->name));
     }
     return n;
 }
@@ -346,7 +346,7 @@ void forward_take_operations(struct replica *replica, struct member *member, con
         return;
     }
     struct frame_operation *kept = malloc(frame->n_operations * sizeof *kept);
-    CHECK(kept != NULL);
+    CHECK(kept != nullptr);
     struct frame_operations permitted = *frame;
     permitted.operations = kept;
     permitted.n_operations = refuse_forbidden(replica, member, frame, kept);
@@ -371,9 +371,9 @@ void forward_answer(struct replica *replica, struct passed *passed, uint64_t num
     struct member *member = member_by_id(replica, passed->member_id);
     CHECK(replica->operations->undecided > 0);
     replica->operations->undecided--;
-    if (member != NULL && member->peer != NULL) {
+    if (member != nullptr && member->peer != nullptr) {
         struct frame_operation_result result = {.number = number, .status = status};
-        if (outcome != NULL) {
+        if (outcome != nullptr) {
             result.outcome = *outcome;
         }
         outbox_add(replica, member, passed->run_id, &result);
@@ -384,12 +384,12 @@ void forward_answer(struct replica *replica, struct passed *passed, uint64_t num
 void forward_refuse_foreign(struct replica *replica, enum operation_status status)
 {
     struct operations *operations = replica->operations;
-    while (operations->foreign.first != NULL) {
+    while (operations->foreign.first != nullptr) {
         struct passed *passed = OWNER_OF(operations->foreign.first, struct passed, link);
         chain_remove(&passed->link);
         size_t n = passed->n_operations;
         for (size_t i = passed->packed; i < n; i++) {
-            forward_answer(replica, passed, passed->operations[i].number, status, NULL);
+            forward_answer(replica, passed, passed->operations[i].number, status, nullptr);
         }
     }
 }

@@ -38,7 +38,7 @@ void operation_insert_by_deadline(struct chain *list, struct operation *operatio
 bool operation_queue_again(struct replica *replica, struct operation *operation)
 {
     struct operations *operations = replica->operations;
-    bool in_time = operation->waiter != NULL ? wait_ops_comes_back(replica, operation->waiter)
+    bool in_time = operation->waiter != nullptr ? wait_ops_comes_back(replica, operation->waiter)
                                              : replica_now_ns(replica) < operation->deadline_ns;
     if (replica->closing != CLOSING_NOT || !in_time) {
         return false;
@@ -61,9 +61,9 @@ void operation_answer(struct replica *replica, struct operation *operation, enum
         status = OPERATION_UNKNOWN; /* any other status would promise that nothing was changed */
     }
     operation->state = OPERATION_IDLE;
-    if (operation->waiter != NULL) {
+    if (operation->waiter != nullptr) {
         waiter_free(replica->waiters, operation->waiter);
-        operation->waiter = NULL;
+        operation->waiter = nullptr;
     } else {
         CHECK(replica->operations->undecided > 0);
         replica->operations->undecided--;
@@ -73,10 +73,10 @@ void operation_answer(struct replica *replica, struct operation *operation, enum
 
 static void answer_list(struct replica *replica, struct chain *list, enum operation_status status)
 {
-    while (list->first != NULL) {
+    while (list->first != nullptr) {
         struct operation *operation = operation_of(list->first);
         chain_remove(&operation->link);
-        operation_answer(replica, operation, status, NULL);
+        operation_answer(replica, operation, status, nullptr);
     }
 }
 
@@ -100,7 +100,7 @@ void replica_submit(struct replica *replica, struct operation *operation)
     bool overloaded = waits ? !wait_ops_has_room(replica) : operations->undecided >= LIMIT_OPERATIONS_QUEUED;
     bool refused = overloaded || replica->closing != CLOSING_NOT;
     operation->link = (struct chain_link){0};
-    operation->waiter = NULL;
+    operation->waiter = nullptr;
     operation->was_unknown = false;
     operation->deadline_ns = replica_now_ns(replica) + replica->options.commit_timeout_ms * NS_PER_MS;
     replica_want_turn(replica);
@@ -123,10 +123,10 @@ static void answer_refused(struct replica *replica)
 {
     struct chain refused = {0};
     chain_move_all(&replica->operations->refused, &refused); /* a `done` callback may add to the original list */
-    while (refused.first != NULL) {
+    while (refused.first != nullptr) {
         struct operation *operation = operation_of(refused.first);
         chain_remove(&operation->link);
-        operation_answer(replica, operation, (enum operation_status)operation->number, NULL);
+        operation_answer(replica, operation, (enum operation_status)operation->number, nullptr);
     }
 }
 
@@ -139,7 +139,7 @@ static bool leader_checks_version(struct replica *replica, const struct operatio
         return false;
     }
     const struct member *leader = replica_leader(replica);
-    return leader == NULL || !member_reachable(leader) ||
+    return leader == nullptr || !member_reachable(leader) ||
            leader->rules_newest >= rules_version_needed(&operation->command);
 }
 
@@ -153,7 +153,7 @@ static void refuse_newer(struct replica *replica)
     if (replica->raft.state == RAFT_LEADER || feature_version_in_force(replica) == rules_version_newest()) {
         return;
     }
-    for (struct operation *operation = operation_of(operations->queued.first), *next; operation != NULL;
+    for (struct operation *operation = operation_of(operations->queued.first), *next; operation != nullptr;
          operation = next) {
         next = operation_of(operation->link.next);
         if (!feature_version_allows(replica, &operation->command) && !leader_checks_version(replica, operation)) {
@@ -196,7 +196,7 @@ enum operation_status operations_unserved_status(const struct replica *replica)
 static bool has_way_to_leader(struct replica *replica)
 {
     const struct member *leader = replica_leader(replica);
-    return replica_leads(replica) || (leader != NULL && member_reachable(leader) && feature_version_may_serve(replica));
+    return replica_leads(replica) || (leader != nullptr && member_reachable(leader) && feature_version_may_serve(replica));
 }
 
 uint64_t operations_patience_ns(const struct replica *replica)
@@ -229,7 +229,7 @@ static void expire_queued(struct replica *replica, uint64_t now_ns)
     uint64_t commit_ns = replica->options.commit_timeout_ms * NS_PER_MS;
     uint64_t patience_ns = operations_patience_ns(replica);
     struct chain expired = {0};
-    for (struct operation *operation = operation_of(operations->queued.first), *next; operation != NULL;
+    for (struct operation *operation = operation_of(operations->queued.first), *next; operation != nullptr;
          operation = next) {
         next = operation_of(operation->link.next);
         uint64_t since_ns = operation->deadline_ns - commit_ns;
@@ -253,10 +253,10 @@ static void expire_queued(struct replica *replica, uint64_t now_ns)
 static void cancel_abandoned(struct replica *replica)
 {
     struct operations *operations = replica->operations;
-    for (struct operation *operation = operation_of(operations->queued.first), *next; operation != NULL;
+    for (struct operation *operation = operation_of(operations->queued.first), *next; operation != nullptr;
          operation = next) {
         next = operation_of(operation->link.next);
-        if (operation->is_abandoned != NULL && operation->is_abandoned(operation)) {
+        if (operation->is_abandoned != nullptr && operation->is_abandoned(operation)) {
             chain_remove(&operation->link);
             operation_refuse(replica, operation, OPERATION_CANCELLED);
         }
@@ -279,10 +279,10 @@ void operations_tick(struct replica *replica)
     if (replica_running(replica)) {
         wait_cancel_tick(replica);
     }
-    while (operations->passed.first != NULL && now_ns >= operation_of(operations->passed.first)->deadline_ns) {
+    while (operations->passed.first != nullptr && now_ns >= operation_of(operations->passed.first)->deadline_ns) {
         struct operation *operation = operation_of(operations->passed.first);
         chain_remove(&operation->link);
-        operation_answer(replica, operation, OPERATION_UNKNOWN, NULL);
+        operation_answer(replica, operation, OPERATION_UNKNOWN, nullptr);
     }
 }
 
@@ -291,8 +291,8 @@ void operations_tick(struct replica *replica)
 bool operations_pending(const struct replica *replica)
 {
     const struct operations *operations = replica->operations;
-    return operations->queued.first != NULL || operations->passed.first != NULL || operations->refused.first != NULL ||
-           operations->foreign.first != NULL || replica->waiters->own.n > 0 || batches_pending(replica) ||
+    return operations->queued.first != nullptr || operations->passed.first != nullptr || operations->refused.first != nullptr ||
+           operations->foreign.first != nullptr || replica->waiters->own.n > 0 || batches_pending(replica) ||
            refusals_pending(replica);
 }
 
@@ -313,7 +313,7 @@ void operations_answer_all(struct replica *replica)
 void operations_free(struct replica *replica)
 {
     struct operations *operations = replica->operations;
-    while (operations->foreign.first != NULL) {
+    while (operations->foreign.first != nullptr) {
         struct passed *passed = OWNER_OF(operations->foreign.first, struct passed, link);
         chain_remove(&passed->link);
         for (size_t unpacked = passed->n_operations - passed->packed; unpacked > 0; unpacked--) {

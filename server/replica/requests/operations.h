@@ -37,7 +37,7 @@ struct operations {
 /* Returns the operation that contains `link`, or NULL if `link` is NULL, as at the end of a list. */
 static inline struct operation *operation_of(struct chain_link *link)
 {
-    return link == NULL ? NULL : OWNER_OF(link, struct operation, link);
+    return link == nullptr ? nullptr : OWNER_OF(link, struct operation, link);
 }
 
 void operation_insert_by_deadline(struct chain *list, struct operation *operation);

@@ -28,7 +28,7 @@
 /* Returns the read that contains `link`, or NULL if `link` is NULL, as at the end of a list. */
 static struct replica_read *read_of(struct chain_link *link)
 {
-    return link == NULL ? NULL : OWNER_OF(link, struct replica_read, link);
+    return link == nullptr ? nullptr : OWNER_OF(link, struct replica_read, link);
 }
 
 static bool ends_earlier(struct chain_link *link, struct chain_link *other)
@@ -63,18 +63,18 @@ void replica_read(struct replica *replica, struct replica_read *read)
 
 bool reads_want_barrier(const struct replica *replica)
 {
-    return replica->reads->waiting.first != NULL || replica->reads->requests != NULL;
+    return replica->reads->waiting.first != nullptr || replica->reads->requests != nullptr;
 }
 
 void reads_attach(struct replica *replica, struct batch *batch)
 {
     chain_move_all(&replica->reads->waiting, &batch->reads);
-    for (struct replica_read *read = read_of(batch->reads.first); read != NULL; read = read_of(read->link.next)) {
+    for (struct replica_read *read = read_of(batch->reads.first); read != nullptr; read = read_of(read->link.next)) {
         read->state = READ_BARRIER;
     }
     batch->read_requests = replica->reads->requests;
     batch->read_index = replica->raft.commit_index;
-    replica->reads->requests = NULL;
+    replica->reads->requests = nullptr;
 }
 
 static void request_free(struct read_request *request)
@@ -88,10 +88,10 @@ static void request_free(struct read_request *request)
 static const uint64_t *count_waiting(struct replica *replica, struct read_request *request)
 {
     if (request->n_waiting_of == 0) {
-        return NULL;
+        return nullptr;
     }
     uint64_t *counts = arena_alloc(&request->arena, request->n_waiting_of * sizeof *counts);
-    CHECK(counts != NULL);
+    CHECK(counts != nullptr);
     for (size_t i = 0; i < request->n_waiting_of; i++) {
         counts[i] = replica_waiting(replica, request->waiting_of[i]);
     }
@@ -111,7 +111,7 @@ static void request_answer(struct replica *replica, struct read_request *request
         frame.read_index_result.n_waiting = request->n_waiting_of;
     }
     memcpy(frame.read_index_result.run_id, request->run_id, sizeof frame.read_index_result.run_id);
-    if (member != NULL && member->peer != NULL && !peer_send(member->peer, &frame)) {
+    if (member != nullptr && member->peer != nullptr && !peer_send(member->peer, &frame)) {
         log_debug(replica->options.log, "read index dropped", LOG_TEXT("peer", member->address.name));
     }
     replica->reads->n_requests--;
@@ -121,7 +121,7 @@ static void request_answer(struct replica *replica, struct read_request *request
 static void requests_answer(struct replica *replica, struct read_request **list, enum operation_status status,
                             raft_index index)
 {
-    while (*list != NULL) {
+    while (*list != nullptr) {
         struct read_request *request = *list;
         *list = request->next;
         request_answer(replica, request, status, index);
@@ -130,7 +130,7 @@ static void requests_answer(struct replica *replica, struct read_request **list,
 
 void reads_detach(struct replica *replica, struct batch *batch)
 {
-    while (batch->reads.first != NULL) {
+    while (batch->reads.first != nullptr) {
         struct replica_read *read = read_of(batch->reads.first);
         chain_remove(&read->link);
         read->state = READ_WAITING;
@@ -143,7 +143,7 @@ void reads_detach(struct replica *replica, struct batch *batch)
  * followers' requests. */
 void reads_barrier_applied(struct replica *replica, struct batch *batch)
 {
-    while (batch->reads.first != NULL) {
+    while (batch->reads.first != nullptr) {
         struct replica_read *read = read_of(batch->reads.first);
         chain_remove(&read->link);
         read->waiting = slice_is_present(read->waiting_of) ? replica_waiting(replica, read->waiting_of) : 0;
@@ -164,7 +164,7 @@ static void copy_waiting_of(struct read_request *request, const struct frame_rea
         return;
     }
     struct slice *ids = arena_alloc(&request->arena, frame->n_waiting_of * sizeof *ids);
-    CHECK(ids != NULL);
+    CHECK(ids != nullptr);
     for (size_t i = 0; i < frame->n_waiting_of; i++) {
         ids[i] = arena_copy(&request->arena, frame->waiting_of[i]);
     }
@@ -176,7 +176,7 @@ void reads_take_request(struct replica *replica, struct member *member, const st
 {
     struct reads *reads = replica->reads;
     struct read_request *request = calloc(1, sizeof *request);
-    CHECK(request != NULL);
+    CHECK(request != nullptr);
     request->member_id = member->id;
     request->number = frame->number;
     memcpy(request->run_id, frame->run_id, sizeof request->run_id);
@@ -201,7 +201,7 @@ void reads_take_request(struct replica *replica, struct member *member, const st
 static size_t fill_question(const struct replica *replica, struct frame_read_index *question, struct slice *ids)
 {
     size_t n = 0;
-    for (struct replica_read *read = read_of(replica->reads->waiting.first); read != NULL;
+    for (struct replica_read *read = read_of(replica->reads->waiting.first); read != nullptr;
          read = read_of(read->link.next)) {
         bool asks = slice_is_present(read->waiting_of);
         if (asks && question->n_waiting_of == LIMIT_READ_COUNTS) {
@@ -213,7 +213,7 @@ static size_t fill_question(const struct replica *replica, struct frame_read_ind
         }
         n++;
     }
-    question->waiting_of = question->n_waiting_of == 0 ? NULL : ids;
+    question->waiting_of = question->n_waiting_of == 0 ? nullptr : ids;
     return n;
 }
 
@@ -244,7 +244,7 @@ static void ask(struct replica *replica, struct member *leader)
 static void ask_again(struct reads *reads, uint64_t number)
 {
     struct replica_read *read = read_of(reads->asked.first);
-    while (read != NULL) {
+    while (read != nullptr) {
         struct replica_read *next = read_of(read->link.next);
         if (number == 0 || read->number == number) {
             chain_remove(&read->link);
@@ -260,7 +260,7 @@ static void answer_refused(struct replica *replica)
 {
     struct chain refused = {0};
     chain_move_all(&replica->reads->refused, &refused); /* a `done` callback may add to the original list */
-    while (refused.first != NULL) {
+    while (refused.first != nullptr) {
         struct replica_read *read = read_of(refused.first);
         chain_remove(&read->link);
         answer(replica, read, (enum operation_status)read->number);
@@ -272,12 +272,12 @@ void reads_turn(struct replica *replica)
     struct reads *reads = replica->reads;
     answer_refused(replica);
     struct member *leader = replica_leader(replica);
-    if (leader != NULL && reads->asks > 0 && reads->asked_id != leader->id) {
+    if (leader != nullptr && reads->asks > 0 && reads->asked_id != leader->id) {
         reads->asks = 0; /* the requests went to a former leader */
         ask_again(reads, 0);
     }
-    if (leader != NULL && member_reachable(leader) && feature_version_may_serve(replica) &&
-        reads->waiting.first != NULL && reads->asks < READ_ASKS &&
+    if (leader != nullptr && member_reachable(leader) && feature_version_may_serve(replica) &&
+        reads->waiting.first != nullptr && reads->asks < READ_ASKS &&
         replica_now_ns(replica) >= replica->operations->hold_ns) {
         ask(replica, leader);
     }
@@ -298,7 +298,7 @@ void reads_take_result(struct replica *replica, struct member *member, const str
         return;
     }
     struct replica_read *read = read_of(reads->asked.first);
-    while (read != NULL) {
+    while (read != nullptr) {
         struct replica_read *next = read_of(read->link.next);
         if (read->number == frame->number) {
             chain_remove(&read->link);
@@ -317,7 +317,7 @@ void reads_take_result(struct replica *replica, struct member *member, const str
 void reads_applied(struct replica *replica, raft_index index)
 {
     struct replica_read *read = read_of(replica->reads->indexed.first);
-    while (read != NULL) {
+    while (read != nullptr) {
         struct replica_read *next = read_of(read->link.next);
         if (read->index <= index) {
             chain_remove(&read->link);
@@ -339,7 +339,7 @@ void reads_stream_lost(struct replica *replica, const struct member *member)
 
 static void answer_until(struct replica *replica, struct chain *list, uint64_t now_ns)
 {
-    while (list->first != NULL && read_of(list->first)->deadline_ns <= now_ns) {
+    while (list->first != nullptr && read_of(list->first)->deadline_ns <= now_ns) {
         struct replica_read *read = read_of(list->first);
         chain_remove(&read->link);
         answer(replica, read, operations_unserved_status(replica));
@@ -359,11 +359,11 @@ void reads_tick(struct replica *replica)
     answer_until(replica, &reads->waiting, now_ns);
     answer_until(replica, &reads->asked, now_ns);
     answer_until(replica, &reads->indexed, now_ns);
-    if (reads->asked.first == NULL) {
+    if (reads->asked.first == nullptr) {
         reads->asks = 0; /* a lost response must not keep later reads waiting */
     }
-    for (struct batch *batch = replica->operations->batches; batch != NULL; batch = batch->next) {
-        while (batch->reads.first != NULL && read_of(batch->reads.first)->deadline_ns <= now_ns) {
+    for (struct batch *batch = replica->operations->batches; batch != nullptr; batch = batch->next) {
+        while (batch->reads.first != nullptr && read_of(batch->reads.first)->deadline_ns <= now_ns) {
             struct replica_read *read = read_of(batch->reads.first);
             chain_remove(&read->link);
             answer(replica, read, OPERATION_NO_LEADER);
@@ -375,7 +375,7 @@ void reads_answer_all(struct replica *replica)
 {
     struct reads *reads = replica->reads;
     reads_leadership_lost(replica);
-    for (struct batch *batch = replica->operations->batches; batch != NULL; batch = batch->next) {
+    for (struct batch *batch = replica->operations->batches; batch != nullptr; batch = batch->next) {
         reads_detach(replica, batch);
     }
     answer_refused(replica);
@@ -391,7 +391,7 @@ bool reads_pending(const struct replica *replica)
 
 static void requests_free(struct read_request *request)
 {
-    while (request != NULL) {
+    while (request != nullptr) {
         struct read_request *next = request->next;
         request_free(request);
         request = next;
@@ -401,9 +401,9 @@ static void requests_free(struct read_request *request)
 void reads_free(struct replica *replica)
 {
     requests_free(replica->reads->requests);
-    replica->reads->requests = NULL;
-    for (struct batch *batch = replica->operations->batches; batch != NULL; batch = batch->next) {
+    replica->reads->requests = nullptr;
+    for (struct batch *batch = replica->operations->batches; batch != nullptr; batch = batch->next) {
         requests_free(batch->read_requests);
-        batch->read_requests = NULL;
+        batch->read_requests = nullptr;
     }
 }

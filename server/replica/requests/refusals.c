@@ -14,7 +14,7 @@
 /* Returns the refusal that contains `link`, or NULL if `link` is NULL, as at the end of a list. */
 static struct refusal *refusal_of(struct chain_link *link)
 {
-    return link == NULL ? NULL : OWNER_OF(link, struct refusal, link);
+    return link == nullptr ? nullptr : OWNER_OF(link, struct refusal, link);
 }
 
 /* ---- the decision to hold an acquire back ---- */
@@ -50,28 +50,28 @@ static bool is_refused(struct replica *replica, struct stamp stamp, const struct
 static bool has_held_copy(const struct replica *replica, const struct acquire_command *acquire)
 {
     const struct refusal *oldest = refusal_of(replica->refusals->unconfirmed.first);
-    return oldest != NULL && slot_of(replica, acquire)->round >= oldest->round;
+    return oldest != nullptr && slot_of(replica, acquire)->round >= oldest->round;
 }
 
 bool refusals_take(struct replica *replica, struct stamp stamp, const struct command *command,
                    const struct command *resolved, const struct item *item)
 {
-    bool may_wait = item->waiter != NULL || (item->own != NULL && item->own->waiter != NULL);
+    bool may_wait = item->waiter != nullptr || (item->own != nullptr && item->own->waiter != nullptr);
     if (command->kind != COMMAND_ACQUIRE || may_wait || item->is_overturned) {
         return false;
     }
     const struct acquire_command *acquire = &resolved->acquire;
-    if (!has_held_copy(replica, acquire) && !is_refused(replica, stamp, acquire, NULL)) {
+    if (!has_held_copy(replica, acquire) && !is_refused(replica, stamp, acquire, nullptr)) {
         return false;
     }
     struct refusal *refusal = malloc(sizeof *refusal);
-    CHECK(refusal != NULL);
+    CHECK(refusal != nullptr);
     *refusal = (struct refusal){
         .item = *item,
         .command = command,
         .round = confirm_next_round(replica),
         .deadline_ns =
-            item->own != NULL ? item->own->deadline_ns : replica_now_ns(replica) + replica_commit_ns(replica),
+            item->own != nullptr ? item->own->deadline_ns : replica_now_ns(replica) + replica_commit_ns(replica),
     };
     slot_of(replica, acquire)->round = refusal->round;
     chain_append(&replica->refusals->unconfirmed, &refusal->link);
@@ -96,7 +96,7 @@ static void answer(struct replica *replica, struct refusal *refusal, enum operat
 {
     const struct item item = refusal->item;
     refusal_free(refusal);
-    if (item.own != NULL) {
+    if (item.own != nullptr) {
         operation_answer(replica, item.own, status, outcome);
     } else {
         forward_answer(replica, item.from, item.number, status, outcome);
@@ -110,7 +110,7 @@ static void decide(struct replica *replica, struct stamp stamp, struct refusal *
     struct command command = *refusal->command;
     struct outcome outcome;
     facts_resolve(replica, stamp.wall, &command);
-    if (replica->refusals->overturned.first == NULL && is_refused(replica, stamp, &command.acquire, &outcome)) {
+    if (replica->refusals->overturned.first == nullptr && is_refused(replica, stamp, &command.acquire, &outcome)) {
         answer(replica, refusal, OPERATION_APPLIED, &outcome);
     } else {
         refusal->item.is_overturned = true;
@@ -122,19 +122,19 @@ static void decide(struct replica *replica, struct stamp stamp, struct refusal *
 void refusals_answer_confirmed(struct replica *replica)
 {
     struct chain *unconfirmed = &replica->refusals->unconfirmed;
-    if (unconfirmed->first == NULL || !replica_running(replica) || replica->raft.state != RAFT_LEADER) {
+    if (unconfirmed->first == nullptr || !replica_running(replica) || replica->raft.state != RAFT_LEADER) {
         return;
     }
     uint64_t confirmed = confirm_newest_round(replica);
     const struct stamp stamp = stamp_now(replica);
-    while (unconfirmed->first != NULL && refusal_of(unconfirmed->first)->round <= confirmed) {
+    while (unconfirmed->first != nullptr && refusal_of(unconfirmed->first)->round <= confirmed) {
         decide(replica, stamp, refusal_of(unconfirmed->first));
     }
 }
 
 void refusals_request_round(struct replica *replica)
 {
-    if (replica->refusals->unconfirmed.first != NULL && replica_running(replica) &&
+    if (replica->refusals->unconfirmed.first != nullptr && replica_running(replica) &&
         replica->raft.state == RAFT_LEADER) {
         confirm_start_round(replica);
     }
@@ -144,10 +144,10 @@ void refusals_request_round(struct replica *replica)
 
 static void expire(struct replica *replica, const struct chain *list, uint64_t now_ns, enum operation_status status)
 {
-    for (struct refusal *refusal = refusal_of(list->first), *next; refusal != NULL; refusal = next) {
+    for (struct refusal *refusal = refusal_of(list->first), *next; refusal != nullptr; refusal = next) {
         next = refusal_of(refusal->link.next);
         if (now_ns >= refusal->deadline_ns) {
-            answer(replica, refusal, status, NULL);
+            answer(replica, refusal, status, nullptr);
         }
     }
 }
@@ -162,11 +162,11 @@ void refusals_tick(struct replica *replica, uint64_t now_ns)
 
 static void give_up(struct replica *replica, const struct chain *list)
 {
-    for (struct refusal *refusal = refusal_of(list->first), *next; refusal != NULL; refusal = next) {
+    for (struct refusal *refusal = refusal_of(list->first), *next; refusal != nullptr; refusal = next) {
         next = refusal_of(refusal->link.next);
         struct operation *own = refusal->item.own;
-        if (own == NULL) {
-            answer(replica, refusal, OPERATION_NO_LEADER, NULL);
+        if (own == nullptr) {
+            answer(replica, refusal, OPERATION_NO_LEADER, nullptr);
             continue;
         }
         refusal_free(refusal);
@@ -183,14 +183,14 @@ void refusals_give_up(struct replica *replica)
 
 bool refusals_pending(const struct replica *replica)
 {
-    return replica->refusals->unconfirmed.first != NULL || replica->refusals->overturned.first != NULL;
+    return replica->refusals->unconfirmed.first != nullptr || replica->refusals->overturned.first != nullptr;
 }
 
 static void free_all(const struct chain *list)
 {
-    for (struct refusal *refusal = refusal_of(list->first), *next; refusal != NULL; refusal = next) {
+    for (struct refusal *refusal = refusal_of(list->first), *next; refusal != nullptr; refusal = next) {
         next = refusal_of(refusal->link.next);
-        if (refusal->item.from != NULL) {
+        if (refusal->item.from != nullptr) {
             forward_forget(refusal->item.from);
         }
         refusal_free(refusal);

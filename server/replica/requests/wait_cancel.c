@@ -31,7 +31,7 @@ void replica_cancel(struct replica *replica, struct operation *operation)
     if (replica->dead) {
         return;
     }
-    if (waiter == NULL) {
+    if (waiter == nullptr) {
         if (operation->state == OPERATION_QUEUED) {
             chain_remove(&operation->link);
             operation_refuse(replica, operation, OPERATION_CANCELLED);
@@ -54,7 +54,7 @@ void replica_cancel(struct replica *replica, struct operation *operation)
 static size_t fill_cancels(const struct waiters *waiters, uint64_t member_id, uint64_t numbers[LIMIT_CANCELS])
 {
     size_t n = 0;
-    for (struct chain_link *link = waiters->cancelled.first; link != NULL && n < LIMIT_CANCELS; link = link->next) {
+    for (struct chain_link *link = waiters->cancelled.first; link != nullptr && n < LIMIT_CANCELS; link = link->next) {
         const struct waiter *waiter = OWNER_OF(link, struct waiter, turn);
         if (waiter->member_id != member_id) {
             break;
@@ -70,11 +70,11 @@ void wait_cancel_send(struct replica *replica)
 {
     uint64_t numbers[LIMIT_CANCELS];
     struct waiters *waiters = replica->waiters;
-    while (waiters->cancelled.first != NULL) {
+    while (waiters->cancelled.first != nullptr) {
         struct member *member =
             member_by_id(replica, OWNER_OF(waiters->cancelled.first, struct waiter, turn)->member_id);
         struct frame frame = {.kind = FRAME_CANCEL, .cancel = {.numbers = numbers}};
-        if (member == NULL || member->peer == NULL) {
+        if (member == nullptr || member->peer == nullptr) {
             return;
         }
         frame.cancel.n_numbers = fill_cancels(waiters, member->id, numbers);
@@ -95,13 +95,13 @@ void wait_cancel_take(struct replica *replica, const struct member *member, cons
     }
     for (size_t i = 0; i < frame->n_numbers; i++) {
         struct waiter *waiter = waiters_find(replica->waiters, member->id, frame->numbers[i], false);
-        if (waiter == NULL) {
+        if (waiter == nullptr) {
             continue; /* the response was already sent */
         }
         if (waiter->state == WAITER_PROPOSED) {
             waiter->is_cancelled = true;
         } else {
-            wait_ops_answer(replica, waiter, OPERATION_CANCELLED, NULL);
+            wait_ops_answer(replica, waiter, OPERATION_CANCELLED, nullptr);
         }
     }
 }
@@ -117,7 +117,7 @@ static void lose_leadership(struct replica *replica, struct waiter *waiter, cons
     enum waiter_state was = waiter->state;
     (void)unused;
     waiter_leave(replica->waiters, waiter);
-    if (was == WAITER_NEW && own != NULL && !waiter->is_last) {
+    if (was == WAITER_NEW && own != nullptr && !waiter->is_last) {
         min_heap_remove(&replica->waiters->ends, &waiter->end);
         own->state = OPERATION_QUEUED;
         own->deadline_ns = replica_now_ns(replica) + replica_commit_ns(replica);
@@ -129,15 +129,15 @@ static void lose_leadership(struct replica *replica, struct waiter *waiter, cons
 
 void wait_cancel_leadership_lost(struct replica *replica)
 {
-    wait_ops_each(replica, &replica->waiters->own, NULL, lose_leadership);
-    wait_ops_each(replica, &replica->waiters->foreign, NULL, lose_leadership);
+    wait_ops_each(replica, &replica->waiters->own, nullptr, lose_leadership);
+    wait_ops_each(replica, &replica->waiters->foreign, nullptr, lose_leadership);
 }
 
 static void lose_stream_own(struct replica *replica, struct waiter *waiter, const void *argument)
 {
     const struct member *member = argument;
     if (waiter->state == WAITER_PASSED && waiter->member_id == member->id) {
-        wait_ops_answer(replica, waiter, OPERATION_UNKNOWN, NULL);
+        wait_ops_answer(replica, waiter, OPERATION_UNKNOWN, nullptr);
     }
 }
 
@@ -181,7 +181,7 @@ static void leave_silent(struct replica *replica, struct waiter *waiter, const v
     if (waiter->state == WAITER_PROPOSED) {
         waiter->is_cancelled = true;
     } else {
-        wait_ops_answer(replica, waiter, OPERATION_UNKNOWN, NULL); /* as if its stream were lost */
+        wait_ops_answer(replica, waiter, OPERATION_UNKNOWN, nullptr); /* as if its stream were lost */
     }
 }
 
@@ -203,7 +203,7 @@ static void leave_old_leader(struct replica *replica, struct waiter *waiter, con
 {
     const uint64_t *leader_id = argument;
     if (waiter->state == WAITER_PASSED && waiter->member_id != *leader_id) {
-        wait_ops_answer(replica, waiter, OPERATION_UNKNOWN, NULL);
+        wait_ops_answer(replica, waiter, OPERATION_UNKNOWN, nullptr);
     }
 }
 
@@ -237,7 +237,7 @@ static void close_one(struct replica *replica, struct waiter *waiter, const void
     (void)unused;
     if (waiter->state == WAITER_PASSED) {
         replica_cancel(replica, waiter->own);
-    } else if (waiter->own == NULL) {
+    } else if (waiter->own == nullptr) {
         if (waiter->state != WAITER_PROPOSED) {
             wait_ops_give_up(replica, waiter, waiter->state == WAITER_NEW);
         }
@@ -248,6 +248,6 @@ static void close_one(struct replica *replica, struct waiter *waiter, const void
 
 void wait_cancel_close(struct replica *replica)
 {
-    wait_ops_each(replica, &replica->waiters->own, NULL, close_one);
-    wait_ops_each(replica, &replica->waiters->foreign, NULL, close_one);
+    wait_ops_each(replica, &replica->waiters->own, nullptr, close_one);
+    wait_ops_each(replica, &replica->waiters->foreign, nullptr, close_one);
 }

@@ -52,7 +52,7 @@ uint64_t replica_waiting(struct replica *replica, struct slice schedule_id)
     const struct waiters *waiters = replica->waiters;
     if (replica_running(replica) && replica->raft.state == RAFT_LEADER) {
         const struct duplicates *all = waiters_of_schedule(waiters, schedule_id);
-        return all == NULL ? 0 : all->n_waiting;
+        return all == nullptr ? 0 : all->n_waiting;
     }
     return waiters_passed(waiters, schedule_id);
 }
@@ -62,14 +62,14 @@ uint64_t replica_waiting(struct replica *replica, struct slice schedule_id)
 void wait_ops_answer(struct replica *replica, struct waiter *waiter, enum operation_status status,
                      const struct outcome *outcome)
 {
-    if (waiter->own != NULL) {
+    if (waiter->own != nullptr) {
         operation_answer(replica, waiter->own, status, outcome);
         return;
     }
     struct member *member = member_by_id(replica, waiter->member_id);
-    if (member != NULL && member->peer != NULL) {
+    if (member != nullptr && member->peer != nullptr) {
         struct frame_operation_result result = {.number = waiter->number, .status = status};
-        if (outcome != NULL) {
+        if (outcome != nullptr) {
             result.outcome = *outcome;
         }
         outbox_add(replica, member, waiter->run_id, &result);
@@ -83,8 +83,8 @@ void wait_ops_answer(struct replica *replica, struct waiter *waiter, enum operat
 void wait_ops_refuse(struct replica *replica, struct waiter *waiter, enum operation_status status)
 {
     struct operation *own = waiter->own;
-    if (own == NULL) {
-        wait_ops_answer(replica, waiter, status, NULL);
+    if (own == nullptr) {
+        wait_ops_answer(replica, waiter, status, nullptr);
         return;
     }
     waiter_leave(replica->waiters, waiter);
@@ -99,8 +99,8 @@ void wait_ops_refuse(struct replica *replica, struct waiter *waiter, enum operat
  * only for a waiter that the scheduler has never examined. */
 void wait_ops_give_up(struct replica *replica, struct waiter *waiter, bool may_ask_again)
 {
-    bool tell_final = waiter->own == NULL && !may_ask_again;
-    wait_ops_answer(replica, waiter, tell_final ? OPERATION_CANCELLED : OPERATION_NO_LEADER, NULL);
+    bool tell_final = waiter->own == nullptr && !may_ask_again;
+    wait_ops_answer(replica, waiter, tell_final ? OPERATION_CANCELLED : OPERATION_NO_LEADER, nullptr);
 }
 
 /* Called for a forwarded waiter that its follower has given up as lost, or soon will. A waiter that is in a batch is
@@ -130,7 +130,7 @@ static void arrive(struct replica *replica, struct waiter *waiter)
     }
     waiter->is_last |= waiter->is_surplus || window_ms == 0;
     min_heap_put(&waiters->ends, &waiter->end, waiter->until_ns);
-    if (waiter->own != NULL) {
+    if (waiter->own != nullptr) {
         waiter->own->state = OPERATION_WAITING;
     }
     replica_want_turn(replica);
@@ -171,9 +171,9 @@ static void take_queued(struct replica *replica)
     if (replica->waiters->n_states[WAITER_QUEUED] == 0 || !replica_leads(replica)) {
         return;
     }
-    for (struct operation *operation = operation_of(operations->queued.first); operation != NULL; operation = next) {
+    for (struct operation *operation = operation_of(operations->queued.first); operation != nullptr; operation = next) {
         next = operation_of(operation->link.next);
-        if (operation->waiter != NULL) {
+        if (operation->waiter != nullptr) {
             chain_remove(&operation->link);
             arrive(replica, operation->waiter);
         }
@@ -185,7 +185,7 @@ static void refuse_passed(struct replica *replica, const struct member *member, 
 {
     struct member *asker = member_by_id(replica, member->id);
     struct frame_operation_result result = {.number = number, .status = OPERATION_OVERLOADED};
-    if (asker != NULL) {
+    if (asker != nullptr) {
         outbox_add(replica, asker, run_id, &result);
         replica_want_turn(replica);
     }
@@ -195,7 +195,7 @@ void wait_ops_take(struct replica *replica, const struct member *member, const u
                    const struct frame_operation *operation)
 {
     struct waiters *waiters = replica->waiters;
-    bool known = waiters_find(waiters, member->id, operation->number, false) != NULL;
+    bool known = waiters_find(waiters, member->id, operation->number, false) != nullptr;
     if (known || operation->number == 0) {
         return; /* a correct follower never uses the number 0, or the same number twice */
     }
@@ -253,7 +253,7 @@ enum operation_status wait_ops_status(const struct replica *replica, const struc
 void wait_ops_proposed(struct replica *replica, struct waiter *waiter)
 {
     waiter_move(replica->waiters, waiter, WAITER_PROPOSED);
-    if (waiter->own != NULL) {
+    if (waiter->own != nullptr) {
         uint64_t now_ns = replica_now_ns(replica);
         uint64_t from_ns = waiter->until_ns < now_ns ? waiter->until_ns : now_ns;
         waiter->own->state = OPERATION_PROPOSED;
@@ -288,13 +288,13 @@ void wait_ops_outcome(struct replica *replica, struct waiter *waiter, const stru
     note_declaration(waiter, outcome);
     bool may_wait = outcome_may_be_waited_out(outcome->code);
     if (may_wait && waiter->is_cancelled) {
-        wait_ops_answer(replica, waiter, OPERATION_CANCELLED, NULL);
+        wait_ops_answer(replica, waiter, OPERATION_CANCELLED, nullptr);
     } else if (!may_wait || waiter->is_last || replica_now_ns(replica) >= waiter->until_ns) {
         answer_applied(replica, waiter, outcome);
-    } else if (waiter->queue == NULL || replica->raft.state != RAFT_LEADER || replica->closing != CLOSING_NOT) {
+    } else if (waiter->queue == nullptr || replica->raft.state != RAFT_LEADER || replica->closing != CLOSING_NOT) {
         wait_ops_give_up(replica, waiter, false);
     } else {
-        if (waiter->own != NULL) {
+        if (waiter->own != nullptr) {
             waiter->own->state = OPERATION_WAITING;
         }
         waiter_park(waiters, waiter);
@@ -309,14 +309,14 @@ static void end_wait(struct replica *replica, struct waiter *waiter, uint64_t no
     struct waiters *waiters = replica->waiters;
     uint64_t late_ns = waiter->until_ns + replica_commit_ns(replica);
     if (waiter->state == WAITER_PASSED) {
-        wait_ops_answer(replica, waiter, OPERATION_UNKNOWN, NULL);
+        wait_ops_answer(replica, waiter, OPERATION_UNKNOWN, nullptr);
         return;
     }
     waiter->is_last = true;
     if (waiter->state == WAITER_PROPOSED) {
         min_heap_remove(&waiters->ends, &waiter->end); /* the waiter's batch has its own timeout */
     } else if (now_ns >= late_ns) {
-        wait_ops_answer(replica, waiter, OPERATION_OVERLOADED, NULL);
+        wait_ops_answer(replica, waiter, OPERATION_OVERLOADED, nullptr);
     } else {
         min_heap_put(&waiters->ends, &waiter->end, late_ns);
         if (waiter->state == WAITER_PARKED) {
@@ -330,7 +330,7 @@ static void end_waits(struct replica *replica)
     struct waiters *waiters = replica->waiters;
     uint64_t now_ns = replica_now_ns(replica);
     struct min_heap_link *link = min_heap_first(&waiters->ends);
-    for (unsigned n = 0; link != NULL && link->key <= now_ns && !replica->dead; n++) {
+    for (unsigned n = 0; link != nullptr && link->key <= now_ns && !replica->dead; n++) {
         if (n == LIMIT_WAITER_LOOKS) {
             replica_want_turn(replica);
             return;
@@ -346,7 +346,7 @@ void wait_ops_each(struct replica *replica, struct chain *chain, const void *arg
                    void (*each)(struct replica *replica, struct waiter *waiter, const void *argument))
 {
     struct chain_link *next;
-    for (struct chain_link *link = chain->first; link != NULL; link = next) {
+    for (struct chain_link *link = chain->first; link != nullptr; link = next) {
         next = link->next;
         each(replica, waiter_of(link), argument);
     }
@@ -358,8 +358,8 @@ void wait_ops_each(struct replica *replica, struct chain *chain, const void *arg
 static void answer_dismissed(struct replica *replica)
 {
     const struct chain *dismissed = &replica->waiters->dismissed;
-    while (dismissed->first != NULL && !replica->dead) {
-        wait_ops_answer(replica, OWNER_OF(dismissed->first, struct waiter, turn), OPERATION_NOT_READY, NULL);
+    while (dismissed->first != nullptr && !replica->dead) {
+        wait_ops_answer(replica, OWNER_OF(dismissed->first, struct waiter, turn), OPERATION_NOT_READY, nullptr);
     }
 }
 
@@ -387,17 +387,17 @@ static void answer_last(struct replica *replica, struct waiter *waiter, const vo
 {
     (void)unused;
     bool unknown = waiter->state == WAITER_PASSED || waiter->state == WAITER_PROPOSED;
-    if (waiter->own == NULL) {
+    if (waiter->own == nullptr) {
         wait_ops_forget(replica, waiter);
     } else if (waiter->own->state != OPERATION_PROPOSED) { /* `batches_answer_all` ends the proposed ones */
-        wait_ops_answer(replica, waiter, unknown ? OPERATION_UNKNOWN : OPERATION_NO_LEADER, NULL);
+        wait_ops_answer(replica, waiter, unknown ? OPERATION_UNKNOWN : OPERATION_NO_LEADER, nullptr);
     }
 }
 
 void wait_ops_answer_all(struct replica *replica)
 {
-    wait_ops_each(replica, &replica->waiters->own, NULL, answer_last);
-    wait_ops_each(replica, &replica->waiters->foreign, NULL, answer_last);
+    wait_ops_each(replica, &replica->waiters->own, nullptr, answer_last);
+    wait_ops_each(replica, &replica->waiters->foreign, nullptr, answer_last);
 }
 
 static void free_one(struct replica *replica, struct waiter *waiter, const void *unused)
@@ -408,7 +408,7 @@ static void free_one(struct replica *replica, struct waiter *waiter, const void 
 
 void wait_ops_free(struct replica *replica)
 {
-    wait_ops_each(replica, &replica->waiters->own, NULL, free_one);
-    wait_ops_each(replica, &replica->waiters->foreign, NULL, free_one);
+    wait_ops_each(replica, &replica->waiters->own, nullptr, free_one);
+    wait_ops_each(replica, &replica->waiters->foreign, nullptr, free_one);
     waiters_close(replica->waiters);
 }

@@ -35,7 +35,7 @@ static struct slice job_of(const struct wait_queue *queue)
 
 static struct slice name_of(const struct wait_group *group)
 {
-    if (group == NULL) {
+    if (group == nullptr) {
         return (struct slice){0};
     }
     return (struct slice){.base = (const uint8_t *)group->name, .len = group->name_len};
@@ -88,7 +88,7 @@ static bool call_if_decided(struct replica *replica, struct waiter *waiter, cons
 static bool group_has_room(const struct replica *replica, const struct wait_group *group, uint64_t ending)
 {
     struct group_view view;
-    if (group == NULL) {
+    if (group == nullptr) {
         return true;
     }
     return !lock_table_group(replica->table, name_of(group), &view) || view.held + group->n_hopes < view.slots + ending;
@@ -156,7 +156,7 @@ static enum verdict wait_until_cool(struct replica *replica, struct waiter *wait
     struct wait_queue *queue = waiter->queue;
     bool is_shared = said->turn_pause == TURN_PAUSE_SHARED;
     queue->has_met_turn_pause |= is_shared;
-    if (queue->group != NULL) {
+    if (queue->group != nullptr) {
         queue->group->has_blocked |= is_shared;
     }
     uint64_t over_ms = state_time_ms(replica) + said->remaining_ms;
@@ -184,7 +184,7 @@ static uint64_t count_ending(struct replica *replica, struct wait_queue *queue, 
         const struct grant_view *grant = &view.holders[i];
         bool ends = state_ms + grant->remaining_ms <= now_ms;
         if (ends && grant->is_provisional) {
-            standbys_note_lapse(queue, NULL, grant->token);
+            standbys_note_lapse(queue, nullptr, grant->token);
         }
         ending += ends;
     }
@@ -205,7 +205,7 @@ static enum verdict wait_for_turn(struct replica *replica, struct waiter *waiter
     if (code == OUTCOME_OUT_OF_ORDER) {
         look_again_at(replica, waiter->queue, waiter_hold_end_ns(waiter));
     }
-    if (code == OUTCOME_PARTICIPANT_REBOOTING && waiter->queue->group != NULL) {
+    if (code == OUTCOME_PARTICIPANT_REBOOTING && waiter->queue->group != nullptr) {
         waiter->queue->group->has_blocked = true;
     }
     /* An earlier stage holds back only a part of the round. So does the order of the participants, if they are in
@@ -222,7 +222,7 @@ static bool correct_place(struct replica *replica, struct waiter *waiter, struct
 {
     struct wait_queue *queue = waiter->queue;
     const struct slice id = waiter->command.schedule_id;
-    if (slice_equal(group, name_of(queue->group)) && memchr(id.base, '@', id.len) == NULL) {
+    if (slice_equal(group, name_of(queue->group)) && memchr(id.base, '@', id.len) == nullptr) {
         return false;
     }
     const struct queue_names names = lock_table_queue_of(replica->table, &waiter->command);
@@ -234,7 +234,7 @@ static bool correct_place(struct replica *replica, struct waiter *waiter, struct
         return false;
     }
     wait_queue_set_group(replica->waiters, queue, names.group);
-    if (queue->group != NULL) {
+    if (queue->group != nullptr) {
         wait_group_mark(replica->waiters, queue->group);
     }
     return true;
@@ -278,7 +278,7 @@ static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsi
  * holds for the wait for the hosts of a new job, which ends for the whole round at once. */
 static struct waiter *waiter_behind(const struct waiter *passed)
 {
-    for (struct chain_link *link = passed->place.next; link != NULL; link = link->next) {
+    for (struct chain_link *link = passed->place.next; link != nullptr; link = link->next) {
         struct waiter *waiter = OWNER_OF(link, struct waiter, place);
         bool waits_alike =
             (passed->awaits_stage && waiter->awaits_stage) || (passed->awaits_rollout && waiter->awaits_rollout);
@@ -286,7 +286,7 @@ static struct waiter *waiter_behind(const struct waiter *passed)
             return waiter;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Probes the queue's next waiter, and advances or blocks the queue. Returns false if the waiter's group is full. */
@@ -296,7 +296,7 @@ static bool look_at_next(struct replica *replica, struct wait_queue *queue, stru
     enum verdict verdict = look_at(replica, next, left);
     if (verdict == PASSED_OVER) {
         queue->next = waiter_behind(next);
-    } else if (verdict == QUEUE_BLOCKED || (verdict == GROUP_BLOCKED && queue->group == NULL)) {
+    } else if (verdict == QUEUE_BLOCKED || (verdict == GROUP_BLOCKED && queue->group == nullptr)) {
         wait_queue_block(waiters, queue);
     }
     (void)wait_queue_next(waiters, queue);
@@ -306,10 +306,10 @@ static bool look_at_next(struct replica *replica, struct wait_queue *queue, stru
 static void look_at_queues(struct replica *replica, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
-    while (*left > 0 && waiters->ready_queues.first != NULL) {
+    while (*left > 0 && waiters->ready_queues.first != nullptr) {
         struct wait_queue *queue = OWNER_OF(waiters->ready_queues.first, struct wait_queue, ready);
         struct waiter *next = wait_queue_next(waiters, queue);
-        if (next != NULL) {
+        if (next != nullptr) {
             (void)look_at_next(replica, queue, next, left);
         }
     }
@@ -319,24 +319,24 @@ static void look_at_queues(struct replica *replica, unsigned *left)
 static struct waiter *group_next(struct waiters *waiters, struct wait_group *group)
 {
     struct min_heap_link *link;
-    while ((link = min_heap_first(&group->candidates)) != NULL) {
+    while ((link = min_heap_first(&group->candidates)) != nullptr) {
         struct wait_queue *queue = OWNER_OF(link, struct wait_queue, candidate);
         uint64_t arrival = link->key;
         struct waiter *next = wait_queue_next(waiters, queue);
-        if (next != NULL && next->arrival == arrival) {
+        if (next != nullptr && next->arrival == arrival) {
             return next;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void look_at_groups(struct replica *replica, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
-    while (*left > 0 && waiters->ready_groups.first != NULL) {
+    while (*left > 0 && waiters->ready_groups.first != nullptr) {
         struct wait_group *group = OWNER_OF(waiters->ready_groups.first, struct wait_group, ready);
         struct waiter *next = group_next(waiters, group);
-        if (next == NULL || !look_at_next(replica, next->queue, next, left)) {
+        if (next == nullptr || !look_at_next(replica, next->queue, next, left)) {
             chain_remove(&group->ready);
         }
     }
@@ -347,15 +347,15 @@ static void look_at_groups(struct replica *replica, unsigned *left)
 static void look_at_kin(struct replica *replica, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
-    while (*left > 0 && waiters->dirty.first != NULL) {
+    while (*left > 0 && waiters->dirty.first != nullptr) {
         struct duplicates *duplicates = OWNER_OF(waiters->dirty.first, struct duplicates, dirty);
         struct waiter *waiter = duplicates->next;
-        if (waiter == NULL) {
+        if (waiter == nullptr) {
             chain_remove(&duplicates->dirty);
             continue;
         }
         struct chain_link *behind = waiter->duplicate_links[duplicates->kind].next;
-        duplicates->next = behind == NULL ? NULL : OWNER_OF(behind, struct waiter, duplicate_links[duplicates->kind]);
+        duplicates->next = behind == nullptr ? nullptr : OWNER_OF(behind, struct waiter, duplicate_links[duplicates->kind]);
         if (waiter->state != WAITER_PARKED) {
             continue;
         }
@@ -382,16 +382,16 @@ static void begin_sweep(struct replica *replica, struct wait_queue *queue)
 static void look_at_swept(struct replica *replica, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
-    while (*left > 0 && waiters->swept.first != NULL) {
+    while (*left > 0 && waiters->swept.first != nullptr) {
         struct wait_queue *queue = OWNER_OF(waiters->swept.first, struct wait_queue, swept);
         struct waiter *waiter = queue->sweep;
         begin_sweep(replica, queue);
-        if (waiter == NULL) {
+        if (waiter == nullptr) {
             end_sweep(replica, queue);
             continue;
         }
         struct chain_link *behind = waiter->place.next;
-        queue->sweep = behind == NULL ? NULL : OWNER_OF(behind, struct waiter, place);
+        queue->sweep = behind == nullptr ? nullptr : OWNER_OF(behind, struct waiter, place);
         if (waiter->state == WAITER_PARKED) {
             struct probe said = probe(replica, waiter, left);
             (void)call_if_decided(replica, waiter, &said);
@@ -404,7 +404,7 @@ static void look_at_swept(struct replica *replica, unsigned *left)
 static void look_for_frozen(struct replica *replica, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
-    while (*left > 0 && waiters->scan != NULL) {
+    while (*left > 0 && waiters->scan != nullptr) {
         struct wait_queue *queue = OWNER_OF(waiters->scan, struct wait_queue, all);
         waiters->scan = waiters->scan->next;
         --*left;
@@ -423,7 +423,7 @@ static bool others_wait(const struct waiter *waiter)
         return true;
     }
     const struct wait_group *group = queue->group;
-    return queue->n_parked + queue->n_hopes > 0 || (group != NULL && group->n_parked + group->n_hopes > 0);
+    return queue->n_parked + queue->n_hopes > 0 || (group != nullptr && group->n_parked + group->n_hopes > 0);
 }
 
 /* Parks a new participant of a rolling job, and postpones the try that would record its refusal in the log. If that try
@@ -434,7 +434,7 @@ static void park_unrecorded(struct waiters *waiters, struct waiter *waiter)
     struct wait_queue *queue = waiter->queue;
     waiter_park(waiters, waiter);
     chain_append(&queue->unrecorded, &waiter->turn);
-    if (queue->recording.chain == NULL) {
+    if (queue->recording.chain == nullptr) {
         chain_append(&waiters->recording, &queue->recording);
     }
 }
@@ -444,22 +444,22 @@ static bool is_settled(struct replica *replica, const struct wait_queue *queue)
 {
     const struct wait_group *group = queue->group;
     uint64_t applied = replica->raft.last_applied;
-    if (group != NULL && (group->n_hopes > 0 || group->ready.chain != NULL || group->freeing_index > applied)) {
+    if (group != nullptr && (group->n_hopes > 0 || group->ready.chain != nullptr || group->freeing_index > applied)) {
         return false;
     }
-    return queue->n_hopes == 0 && queue->ready.chain == NULL && queue->freeing_index <= applied &&
+    return queue->n_hopes == 0 && queue->ready.chain == nullptr && queue->freeing_index <= applied &&
            lock_table_next_lock_deadline(replica->table) > clock_now_ms(replica);
 }
 
 static void record_refusals(struct replica *replica)
 {
     struct waiters *waiters = replica->waiters;
-    for (struct chain_link *link = waiters->recording.first, *next; link != NULL; link = next) {
+    for (struct chain_link *link = waiters->recording.first, *next; link != nullptr; link = next) {
         struct wait_queue *queue = OWNER_OF(link, struct wait_queue, recording);
         next = link->next;
         if (is_settled(replica, queue)) {
             chain_remove(link);
-            while (queue->unrecorded.first != NULL) {
+            while (queue->unrecorded.first != nullptr) {
                 waiter_call(waiters, OWNER_OF(queue->unrecorded.first, struct waiter, turn), CALL_RECORD);
             }
         }
@@ -494,7 +494,7 @@ static void look_at_new(struct replica *replica, struct waiter *waiter, unsigned
 static void look_at_fresh(struct replica *replica, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
-    while (*left > 0 && waiters->fresh.first != NULL) {
+    while (*left > 0 && waiters->fresh.first != nullptr) {
         look_at_new(replica, OWNER_OF(waiters->fresh.first, struct waiter, turn), left);
     }
 }
@@ -512,7 +512,7 @@ static bool may_cool_down(struct replica *replica, const struct wait_queue *queu
 static void arm_queues(struct replica *replica, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
-    while (*left > 0 && waiters->armed.first != NULL) {
+    while (*left > 0 && waiters->armed.first != nullptr) {
         struct wait_queue *queue = OWNER_OF(waiters->armed.first, struct wait_queue, armed);
         chain_remove(&queue->armed);
         --*left;
@@ -528,7 +528,7 @@ static void wake_in_time(struct replica *replica)
     struct waiters *waiters = replica->waiters;
     uint64_t now_ns = replica_now_ns(replica);
     struct min_heap_link *link;
-    while ((link = min_heap_first(&waiters->cools)) != NULL && link->key <= now_ns) {
+    while ((link = min_heap_first(&waiters->cools)) != nullptr && link->key <= now_ns) {
         wait_queue_mark(waiters, OWNER_OF(link, struct wait_queue, cool));
     }
 }
@@ -538,7 +538,7 @@ static void look(struct replica *replica, unsigned share, unsigned *left)
     void (*const kinds[])(struct replica * replica, unsigned *left) = {
         arm_queues, look_at_fresh, look_at_groups, look_at_queues, look_at_kin, look_for_frozen, look_at_swept,
     };
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0] && !replica->dead; i++) {
+    for (size_t i = 0; i < _Countof(kinds) && !replica->dead; i++) {
         unsigned may = share < *left ? share : *left;
         unsigned rest = may;
         kinds[i](replica, &rest);
@@ -559,7 +559,7 @@ void wait_scheduler_turn(struct replica *replica)
     if (waiters->armed.n + waiters->fresh.n + waiters->ready_groups.n + waiters->ready_queues.n + waiters->dirty.n +
                 waiters->swept.n >
             0 ||
-        waiters->scan != NULL) {
+        waiters->scan != nullptr) {
         replica_want_turn(replica);
     }
 }

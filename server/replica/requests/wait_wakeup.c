@@ -16,19 +16,19 @@ static struct wait_queue *queue_of(const struct waiters *waiters, const struct e
 
 static struct wait_group *group_named(const struct waiters *waiters, struct slice name)
 {
-    return slice_is_present(name) ? waiters_group(waiters, name) : NULL;
+    return slice_is_present(name) ? waiters_group(waiters, name) : nullptr;
 }
 
 static void mark_duplicates(struct waiters *waiters, struct duplicates *duplicates)
 {
-    if (duplicates != NULL) {
+    if (duplicates != nullptr) {
         duplicates_mark(waiters, duplicates);
     }
 }
 
 static void sweep(struct waiters *waiters, struct wait_queue *queue)
 {
-    if (queue != NULL) {
+    if (queue != nullptr) {
         wait_queue_sweep(waiters, queue);
     }
 }
@@ -38,10 +38,10 @@ static void sweep(struct waiters *waiters, struct wait_queue *queue)
  * ended together with the lock that freed the slot. */
 static void note_room(struct waiters *waiters, struct wait_group *group)
 {
-    if (group == NULL) {
+    if (group == nullptr) {
         return;
     }
-    for (struct chain_link *link = group->queues.first; group->has_blocked && link != NULL; link = link->next) {
+    for (struct chain_link *link = group->queues.first; group->has_blocked && link != nullptr; link = link->next) {
         wait_queue_mark(waiters, OWNER_OF(link, struct wait_queue, of_group));
     }
     group->has_blocked = false;
@@ -55,12 +55,12 @@ static void note_schedule(struct waiters *waiters, const struct event *event, st
 {
     struct wait_queue *own = waiters_queue(waiters, schedule_id);
     struct wait_queue *of_job = queue_of(waiters, event, schedule_id);
-    if (own != NULL) {
+    if (own != nullptr) {
         wait_queue_sweep(waiters, own);
     } else {
         mark_duplicates(waiters, waiters_of_schedule(waiters, schedule_id));
     }
-    if (of_job != NULL) {
+    if (of_job != nullptr) {
         wait_queue_recheck(waiters, of_job);
     }
 }
@@ -69,8 +69,8 @@ static void note_slot(struct waiters *waiters, const struct event *event, bool i
 {
     const struct run_view *run = &event->run;
     struct wait_queue *queue = queue_of(waiters, event, run->schedule_id);
-    struct wait_group *group = is_free ? group_named(waiters, event->group) : NULL;
-    if (queue != NULL && is_free) {
+    struct wait_group *group = is_free ? group_named(waiters, event->group) : nullptr;
+    if (queue != nullptr && is_free) {
         wait_queue_mark(waiters, queue);
     }
     /* The schedule is a participant of a rolling job. Waiters that arrived before it joined the job are still in the
@@ -91,7 +91,7 @@ static void note_slot(struct waiters *waiters, const struct event *event, bool i
  * examine the queue again. */
 static void note_deadline(struct waiters *waiters, struct wait_queue *queue)
 {
-    if (queue != NULL && queue->n_parked > 0 && queue->armed.chain == NULL) {
+    if (queue != nullptr && queue->n_parked > 0 && queue->armed.chain == nullptr) {
         chain_append(&waiters->armed, &queue->armed);
     }
 }
@@ -103,7 +103,7 @@ static void note_halt(struct waiters *waiters, const struct event *event)
 {
     const struct wait_group *group = group_named(waiters, event->halt.image.group);
     sweep(waiters, queue_of(waiters, event, event->halt.schedule_id));
-    for (struct chain_link *link = group != NULL ? group->queues.first : NULL; link != NULL; link = link->next) {
+    for (struct chain_link *link = group != nullptr ? group->queues.first : nullptr; link != nullptr; link = link->next) {
         wait_queue_sweep(waiters, OWNER_OF(link, struct wait_queue, of_group));
     }
 }
@@ -196,10 +196,10 @@ void wait_wakeup_packed(struct replica *replica, const struct command *command)
     const struct queue_names names = lock_table_queue_of(replica->table, &of_schedule);
     struct wait_queue *queue = waiters_queue(waiters, names.job);
     struct wait_group *group = group_named(waiters, names.group);
-    if (queue != NULL) {
+    if (queue != nullptr) {
         queue->freeing_index = raft_last_index(&replica->raft) + 1;
     }
-    if (group != NULL) {
+    if (group != nullptr) {
         group->freeing_index = raft_last_index(&replica->raft) + 1;
     }
 }
@@ -207,7 +207,7 @@ void wait_wakeup_packed(struct replica *replica, const struct command *command)
 void wait_wakeup_downtime(struct replica *replica)
 {
     struct waiters *waiters = replica->waiters;
-    for (struct min_heap_link *link; (link = min_heap_first(&waiters->cools)) != NULL;) {
+    for (struct min_heap_link *link; (link = min_heap_first(&waiters->cools)) != nullptr;) {
         wait_queue_mark(waiters, OWNER_OF(link, struct wait_queue, cool));
     }
 }

@@ -19,12 +19,12 @@ static int64_t trigger_end_ms(struct lock_table *table, const struct acquire_com
 static int64_t instant_end_ms(struct lock_table *table, const struct acquire_command *command)
 {
     const struct timetable_definition *definition =
-        command->declaration != NULL ? &command->declaration->definition : NULL;
+        command->declaration != nullptr ? &command->declaration->definition : nullptr;
     struct timetable_plan plan;
     if (lock_table_plan(table, command->schedule_id, &plan)) {
         definition = &plan.definition;
     }
-    if (definition == NULL || !command->facts.is_planned) {
+    if (definition == nullptr || !command->facts.is_planned) {
         return INT64_MAX;
     }
     return firing_window_end_ms(definition, command->facts.instant_s, command->facts.next_s);

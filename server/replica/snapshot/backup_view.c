@@ -8,7 +8,7 @@
 
 void replica_image_take(struct replica *replica, struct replica_image *image)
 {
-    CHECK(replica->backup_view->image == NULL);
+    CHECK(replica->backup_view->image == nullptr);
     replica->backup_view->image = image;
     replica_want_turn(replica);
 }
@@ -17,13 +17,13 @@ void backup_view_turn(struct replica *replica)
 {
     struct backup_view *backup_view = replica->backup_view;
     struct replica_image *image = backup_view->image;
-    if (image == NULL || backup_view->table != NULL) {
+    if (image == nullptr || backup_view->table != nullptr) {
         return;
     }
     if (!replica_running(replica) || replica->closing != CLOSING_NOT) {
-        backup_view->image = NULL;
-        image->ready(image, NULL);
-    } else if (replica->snapshots->table_snapshot == NULL) {
+        backup_view->image = nullptr;
+        image->ready(image, nullptr);
+    } else if (replica->snapshots->table_snapshot == nullptr) {
         backup_view->table = replica->table;
         backup_view->table_snapshot = lock_table_take_snapshot(replica->table);
         image->ready(image, backup_view->table_snapshot);
@@ -33,22 +33,22 @@ void backup_view_turn(struct replica *replica)
 void replica_image_give_back(struct replica *replica, struct replica_image *image)
 {
     struct backup_view *backup_view = replica->backup_view;
-    CHECK(backup_view->image == image && backup_view->table != NULL);
+    CHECK(backup_view->image == image && backup_view->table != nullptr);
     lock_table_release_snapshot(backup_view->table, backup_view->table_snapshot);
     if (backup_view->table != replica->table) { /* a snapshot from the leader has replaced the table meanwhile */
         snapshots_discard_table(replica, backup_view->table);
     }
-    *backup_view = (struct backup_view){.image = NULL};
+    *backup_view = (struct backup_view){.image = nullptr};
     replica_want_turn(replica);
 }
 
 bool backup_view_refuses_snapshot(struct replica *replica)
 {
     struct backup_view *backup_view = replica->backup_view;
-    if (backup_view->table != NULL && backup_view->refused_ns == 0) {
+    if (backup_view->table != nullptr && backup_view->refused_ns == 0) {
         backup_view->refused_ns = replica_now_ns(replica);
     }
-    return backup_view->table != NULL;
+    return backup_view->table != nullptr;
 }
 
 /* Recalls the view from a backup that has delayed a Raft snapshot for LIMIT_BACKUP_HOLD_MS. On a full disk it does so
@@ -68,5 +68,5 @@ void backup_view_tick(struct replica *replica)
 
 bool backup_view_pending(const struct replica *replica)
 {
-    return replica->backup_view->image != NULL;
+    return replica->backup_view->image != nullptr;
 }

@@ -55,7 +55,7 @@ static void sending_read(struct work *work)
 
 static void sending_free(struct sending *sending, bool crash)
 {
-    if (sending->reader != NULL && !crash) {
+    if (sending->reader != nullptr && !crash) {
         storage_snapshot_reader_close(sending->reader);
     }
     buffer_close(&sending->configuration);
@@ -72,7 +72,7 @@ static void sending_end(struct sending *sending, const char *message)
              LOG_U64("index", sending->info.index), LOG_U64("bytes", sending->info.size));
     if (!sending->reading) {
         storage_snapshot_reader_close(sending->reader);
-        sending->reader = NULL;
+        sending->reader = nullptr;
     }
 }
 
@@ -123,13 +123,13 @@ static void sending_read_done(struct work *work)
     if (replica->dead) {
         return;
     }
-    if (sending->member == NULL) {
+    if (sending->member == nullptr) {
         sending_free(sending, false);
         return;
     }
     if (!sending->active) {
         storage_snapshot_reader_close(sending->reader);
-        sending->reader = NULL;
+        sending->reader = nullptr;
         return;
     }
     if (sending->error != ERROR_NONE) {
@@ -183,9 +183,9 @@ void install_send(struct replica *replica, struct member *member, const struct r
 {
     (void)install;
     struct sending *sending = member->sending;
-    if (sending == NULL) {
+    if (sending == nullptr) {
         sending = calloc(1, sizeof *sending);
-        CHECK(sending != NULL);
+        CHECK(sending != nullptr);
         sending->replica = replica;
         sending->member = member;
         member->sending = sending;
@@ -199,7 +199,7 @@ void install_send(struct replica *replica, struct member *member, const struct r
 void install_take_ack(struct replica *replica, struct member *member, const struct frame_snapshot_ack *frame)
 {
     struct sending *sending = member->sending;
-    if (sending == NULL || !sending->active || frame->last_index != sending->info.index ||
+    if (sending == nullptr || !sending->active || frame->last_index != sending->info.index ||
         frame->last_term != sending->info.term || frame->next > sending->info.chunks) {
         return;
     }
@@ -225,7 +225,7 @@ void install_stream_up(struct replica *replica, struct member *member)
 {
     /* A node that has lost leadership keeps its transfers until the next tick. It must not send an offer meanwhile,
      * because the receiver would take it for the leader. */
-    if (replica_running(replica) && replica->raft.state == RAFT_LEADER && member->sending != NULL &&
+    if (replica_running(replica) && replica->raft.state == RAFT_LEADER && member->sending != nullptr &&
         member->sending->active) {
         sending_offer(member->sending);
     }
@@ -256,7 +256,7 @@ static void sending_tick(struct sending *sending, uint64_t now_ns)
 bool install_recent(struct replica *replica, const struct member *member)
 {
     const struct sending *sending = member->sending;
-    if (sending == NULL) {
+    if (sending == nullptr) {
         return false;
     }
     uint64_t since_ns = replica_now_ns(replica) - sending->ended_ns;
@@ -265,18 +265,18 @@ bool install_recent(struct replica *replica, const struct member *member)
 
 bool install_lacks_space(const struct member *member)
 {
-    return member->fitness == MEMBER_UNFIT && member->sending != NULL && !member->sending->answered;
+    return member->fitness == MEMBER_UNFIT && member->sending != nullptr && !member->sending->answered;
 }
 
 void install_member_removed(struct replica *replica, struct member *member)
 {
     struct sending *sending = member->sending;
     (void)replica;
-    if (sending == NULL) {
+    if (sending == nullptr) {
         return;
     }
-    member->sending = NULL;
-    sending->member = NULL;
+    member->sending = nullptr;
+    sending->member = nullptr;
     if (!sending->reading) {
         sending_free(sending, false);
     }
@@ -306,7 +306,7 @@ struct receiving {
 
 static void receiving_free(struct receiving *receiving, bool crash)
 {
-    if (receiving->writer != NULL && !crash) {
+    if (receiving->writer != nullptr && !crash) {
         storage_snapshot_discard(receiving->writer);
     }
     lock_table_close(receiving->table);
@@ -321,19 +321,19 @@ static void receiving_free(struct receiving *receiving, bool crash)
 static void receiving_discard(struct work *work)
 {
     struct receiving *receiving = work->data;
-    if (receiving->writer != NULL) {
+    if (receiving->writer != nullptr) {
         storage_snapshot_discard(receiving->writer);
-        receiving->writer = NULL;
+        receiving->writer = nullptr;
     }
     lock_table_close(receiving->table);
-    receiving->table = NULL;
+    receiving->table = nullptr;
 }
 
 static void receiving_discarded(struct work *work)
 {
     struct receiving *receiving = work->data;
     struct replica *replica = receiving->replica;
-    replica->receiving = NULL;
+    replica->receiving = nullptr;
     receiving_free(receiving, false);
     replica_work_done(replica);
 }
@@ -343,7 +343,7 @@ static void receiving_discarded(struct work *work)
 static void receiving_drop(struct replica *replica)
 {
     struct receiving *receiving = replica->receiving;
-    if (receiving == NULL) {
+    if (receiving == nullptr) {
         return;
     }
     receiving->unwanted = true;
@@ -352,8 +352,8 @@ static void receiving_drop(struct replica *replica)
     if (receiving->working) {
         return;
     }
-    if (receiving->writer == NULL && receiving->table == NULL) {
-        replica->receiving = NULL;
+    if (receiving->writer == nullptr && receiving->table == nullptr) {
+        replica->receiving = nullptr;
         receiving_free(receiving, false);
         return;
     }
@@ -368,7 +368,7 @@ static void send_ack(struct member *member, uint64_t index, uint64_t term, uint6
         .kind = FRAME_SNAPSHOT_ACK,
         .snapshot_ack = {.last_index = index, .last_term = term, .next = next, .refused = refused},
     };
-    if (member != NULL && member->peer != NULL && !peer_send(member->peer, &frame)) {
+    if (member != nullptr && member->peer != nullptr && !peer_send(member->peer, &frame)) {
         return; /* the leader repeats its offer */
     }
 }
@@ -392,7 +392,7 @@ static void deliver_install(struct replica *replica, struct member *member, uint
         .type = RAFT_INSTALL_SNAPSHOT,
         .server_id = member->id,
         /* The leader may not be in the local configuration yet. */
-        .server_address = server != NULL ? server->address : member->address.raft,
+        .server_address = server != nullptr ? server->address : member->address.raft,
         .install_snapshot =
             {
                 .term = message_term,
@@ -411,7 +411,7 @@ static void deliver_install(struct replica *replica, struct member *member, uint
 void install_settle(struct replica *replica)
 {
     struct receiving *receiving = replica->receiving;
-    if (receiving != NULL && !receiving->unwanted && receiving->stage == RECEIVING_STAGED &&
+    if (receiving != nullptr && !receiving->unwanted && receiving->stage == RECEIVING_STAGED &&
         !replica->raft.snapshot.installing && !replica->guards.has_held) {
         receiving_drop(replica); /* libraft didn't install the snapshot */
     }
@@ -421,7 +421,7 @@ static void receiving_staged(struct receiving *receiving)
 {
     struct replica *replica = receiving->replica;
     struct member *member = member_by_id(replica, receiving->from);
-    if (member == NULL) {
+    if (member == nullptr) {
         receiving_drop(replica);
         return;
     }
@@ -514,7 +514,7 @@ static bool receiving_check(struct receiving *receiving)
         receiving_drop(replica);
         return false;
     }
-    if (receiving->error == ERROR_IO || receiving->writer == NULL) {
+    if (receiving->error == ERROR_IO || receiving->writer == nullptr) {
         replica_fatal(replica, REPLICA_EXIT_FAILURE, "a received snapshot can't be written: %s", receiving->text.text);
         return false;
     }
@@ -570,7 +570,7 @@ static void receiving_work(struct receiving *receiving)
 
 static bool receiving_is(const struct receiving *receiving, const struct frame_install_snapshot *frame)
 {
-    return receiving != NULL && !receiving->unwanted && receiving->info.index == frame->last_index &&
+    return receiving != nullptr && !receiving->unwanted && receiving->info.index == frame->last_index &&
            receiving->info.term == frame->last_term && receiving->info.checksum == frame->checksum &&
            receiving->info.chunks == frame->chunks && receiving->info.size == frame->size;
 }
@@ -607,7 +607,7 @@ static void receiving_start(struct replica *replica, struct member *member, cons
         return; /* the leader repeats its offer */
     }
     struct receiving *receiving = calloc(1, sizeof *receiving);
-    CHECK(receiving != NULL);
+    CHECK(receiving != nullptr);
     receiving->replica = replica;
     receiving->from = member->id;
     receiving->term = frame->term;
@@ -655,7 +655,7 @@ void install_take_descriptor(struct replica *replica, struct member *member, con
     }
     if (!receiving_is(receiving, frame)) {
         receiving_drop(replica);
-        if (replica->receiving == NULL) { /* otherwise the pool is still cleaning up: wait for the next offer */
+        if (replica->receiving == nullptr) { /* otherwise the pool is still cleaning up: wait for the next offer */
             receiving_start(replica, member, frame);
         }
         return;
@@ -675,7 +675,7 @@ void install_take_descriptor(struct replica *replica, struct member *member, con
 void install_take_chunk(struct replica *replica, struct member *member, const struct frame_snapshot_chunk *frame)
 {
     struct receiving *receiving = replica->receiving;
-    if (receiving == NULL || receiving->unwanted || receiving->from != member->id ||
+    if (receiving == nullptr || receiving->unwanted || receiving->from != member->id ||
         receiving->stage != RECEIVING_CHUNKS || frame->last_index != receiving->info.index ||
         frame->last_term != receiving->info.term || frame->number != receiving->taken ||
         receiving->taken >= receiving->info.chunks || receiving->taken - receiving->written >= TRANSFER_WINDOW) {
@@ -691,7 +691,7 @@ void install_take_chunk(struct replica *replica, struct member *member, const st
 void install_stream_lost(struct replica *replica, struct member *member)
 {
     struct receiving *receiving = replica->receiving;
-    if (receiving != NULL && receiving->from == member->id && receiving->stage == RECEIVING_CHUNKS) {
+    if (receiving != nullptr && receiving->from == member->id && receiving->stage == RECEIVING_CHUNKS) {
         /* The chunks that are written, or being written, are kept. The next offer resumes after them. */
         receiving->taken = receiving->working ? receiving->written + 1 : receiving->written;
     }
@@ -699,7 +699,7 @@ void install_stream_lost(struct replica *replica, struct member *member)
 
 static bool handle_is(const struct receiving *receiving, struct snapshot_handle handle)
 {
-    return receiving != NULL && !receiving->unwanted && receiving->stage == RECEIVING_STAGED &&
+    return receiving != nullptr && !receiving->unwanted && receiving->stage == RECEIVING_STAGED &&
            receiving->info.index == handle.index && receiving->info.term == handle.term;
 }
 
@@ -708,10 +708,10 @@ struct storage_snapshot_writer *install_take_writer(struct replica *replica, str
 {
     struct receiving *receiving = replica->receiving;
     if (!handle_is(receiving, handle)) {
-        return NULL;
+        return nullptr;
     }
     struct storage_snapshot_writer *writer = receiving->writer;
-    receiving->writer = NULL;
+    receiving->writer = nullptr;
     *info = receiving->info;
     return writer;
 }
@@ -720,10 +720,10 @@ struct lock_table *install_take_table(struct replica *replica, struct snapshot_h
 {
     struct receiving *receiving = replica->receiving;
     if (!handle_is(receiving, handle)) {
-        return NULL;
+        return nullptr;
     }
     struct lock_table *table = receiving->table;
-    receiving->table = NULL;
+    receiving->table = nullptr;
     receiving_drop(replica);
     return table;
 }
@@ -733,7 +733,7 @@ struct lock_table *install_take_table(struct replica *replica, struct snapshot_h
 static void receiving_tick(struct replica *replica)
 {
     const struct receiving *receiving = replica->receiving;
-    if (receiving != NULL && !receiving->unwanted && replica->raft.last_applied >= receiving->info.index) {
+    if (receiving != nullptr && !receiving->unwanted && replica->raft.last_applied >= receiving->info.index) {
         receiving_drop(replica);
     }
 }
@@ -745,7 +745,7 @@ void install_tick(struct replica *replica)
     uint64_t now_ns = replica_now_ns(replica);
     receiving_tick(replica);
     for (size_t i = 0; i < replica->members.n; i++) {
-        if (replica->members.list[i]->sending != NULL) {
+        if (replica->members.list[i]->sending != nullptr) {
             sending_tick(replica->members.list[i]->sending, now_ns);
         }
     }
@@ -756,13 +756,13 @@ void install_close(struct replica *replica, bool crash)
 {
     for (size_t i = 0; i < replica->members.n; i++) {
         struct member *member = replica->members.list[i];
-        if (member->sending != NULL) {
+        if (member->sending != nullptr) {
             sending_free(member->sending, crash);
-            member->sending = NULL;
+            member->sending = nullptr;
         }
     }
-    if (replica->receiving != NULL) {
+    if (replica->receiving != nullptr) {
         receiving_free(replica->receiving, crash);
-        replica->receiving = NULL;
+        replica->receiving = nullptr;
     }
 }

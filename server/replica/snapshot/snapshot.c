@@ -79,7 +79,7 @@ static unsigned trailing_entries(const struct replica *replica, const struct sto
 static void set_trailing(struct replica *replica)
 {
     struct storage_figures figures;
-    CHECK(replica->snapshots->put == NULL);
+    CHECK(replica->snapshots->put == nullptr);
     storage_figures(replica->options.storage, &figures);
     replica->guards.trailing = trailing_entries(replica, &figures);
     raft_set_snapshot_trailing(&replica->raft, replica->guards.trailing);
@@ -122,7 +122,7 @@ static bool is_due(const struct replica *replica)
 void snapshots_check_due(struct replica *replica)
 {
     struct snapshots *snapshots = replica->snapshots;
-    if (snapshots->put != NULL || (!replica->seen_ready && !is_space_wanted(replica))) {
+    if (snapshots->put != nullptr || (!replica->seen_ready && !is_space_wanted(replica))) {
         /* A snapshot is being written, or the node isn't ready. Just after startup, only the beginning of a long log is
          * known to be committed, so a snapshot would cover little. */
         return;
@@ -139,7 +139,7 @@ void snapshots_check_due(struct replica *replica)
         const char *reason = guards_snapshot_busy(&replica->guards);
         snapshots->busy_reported = true;
         log_warning(replica->options.log, "snapshot due for a minute",
-                    LOG_TEXT("reason", reason != NULL                 ? reason
+                    LOG_TEXT("reason", reason != nullptr                 ? reason
                                        : backup_view_pending(replica) ? "a backup is being read"
                                                                       : ""));
     }
@@ -172,7 +172,7 @@ static void note_none_due(struct replica *replica)
 struct raft_buffer snapshot_handle_new(uint64_t index, uint64_t term)
 {
     struct snapshot_handle *handle = raft_malloc(sizeof *handle);
-    CHECK(handle != NULL);
+    CHECK(handle != nullptr);
     *handle = (struct snapshot_handle){.index = index, .term = term};
     return (struct raft_buffer){.base = handle, .len = sizeof *handle};
 }
@@ -181,20 +181,20 @@ int snapshots_fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], uns
 {
     struct replica *replica = fsm->data;
     struct snapshots *snapshots = replica->snapshots;
-    bool is_idle = !replica->dead && snapshots->put == NULL;
+    bool is_idle = !replica->dead && snapshots->put == nullptr;
     if (is_idle) {
         /* Guard 12 (docs/internals/libraft.md) needs the number of trailing entries to see whether a follower would be
          * left behind. */
         set_trailing(replica);
     }
-    if (!is_idle || guards_snapshot_busy(&replica->guards) != NULL || backup_view_refuses_snapshot(replica)) {
+    if (!is_idle || guards_snapshot_busy(&replica->guards) != nullptr || backup_view_refuses_snapshot(replica)) {
         note_refused(replica);
         return RAFT_BUSY;
     }
     note_none_due(replica);
     snapshots->table_snapshot = lock_table_take_snapshot(replica->table);
     *bufs = raft_malloc(sizeof **bufs);
-    CHECK(*bufs != NULL);
+    CHECK(*bufs != nullptr);
     (*bufs)[0] = snapshot_handle_new(0, 0);
     *n_bufs = 1;
     return 0;
@@ -202,7 +202,7 @@ int snapshots_fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], uns
 
 static void put_free(struct put *put)
 {
-    put->replica->snapshots->put = NULL;
+    put->replica->snapshots->put = nullptr;
     raft_free(put->configuration.base);
     free(put);
 }
@@ -242,7 +242,7 @@ static void put_publish(struct put *put)
     put->publish.done = put_published;
     put->publish.data = put;
     struct storage_snapshot_writer *writer = put->writer;
-    put->writer = NULL;
+    put->writer = nullptr;
     storage_snapshot_publish(put->replica->options.storage, &put->publish, writer, &put->info, put->trailing);
 }
 
@@ -262,7 +262,7 @@ static void put_write(struct work *work)
         put->error = storage_snapshot_write(put->writer, buffer_slice(&chunk), &put->text);
     }
     snapshot_encoder_close(put->encoder);
-    put->encoder = NULL;
+    put->encoder = nullptr;
     buffer_close(&chunk);
     if (put->error == ERROR_NONE) {
         put->error = storage_snapshot_finish(put->writer, &put->info, &put->text);
@@ -279,7 +279,7 @@ static void put_give_up(struct put *put)
     log_warning(replica->options.log, "no disk space for a snapshot, retrying later",
                 LOG_TEXT("reason", put->text.text));
     replica->snapshots->full_ns = replica_now_ns(replica);
-    if (put->writer != NULL) {
+    if (put->writer != nullptr) {
         storage_snapshot_discard(put->writer);
     }
     raft->legacy.closing = true;
@@ -297,7 +297,7 @@ static void put_written(struct work *work)
         return;
     }
     lock_table_release_snapshot(replica->table, replica->snapshots->table_snapshot);
-    replica->snapshots->table_snapshot = NULL;
+    replica->snapshots->table_snapshot = nullptr;
     if (put->error == ERROR_NO_SPACE) {
         put_give_up(put);
         return;
@@ -319,9 +319,9 @@ int snapshots_put(struct raft_io *io, unsigned trailing, struct raft_io_snapshot
                   const struct raft_snapshot *snapshot, raft_io_snapshot_put_cb cb)
 {
     struct replica *replica = io->impl;
-    CHECK(replica->snapshots->put == NULL);
+    CHECK(replica->snapshots->put == nullptr);
     struct put *put = calloc(1, sizeof *put);
-    CHECK(put != NULL);
+    CHECK(put != nullptr);
     replica->snapshots->put = put;
     put->replica = replica;
     put->request = req;
@@ -333,7 +333,7 @@ int snapshots_put(struct raft_io *io, unsigned trailing, struct raft_io_snapshot
     if (put->install) {
         const struct snapshot_handle *handle = snapshot->bufs[0].base;
         put->writer = install_take_writer(replica, *handle, &put->info);
-        if (put->writer == NULL || handle->index != snapshot->index || handle->term != snapshot->term) {
+        if (put->writer == nullptr || handle->index != snapshot->index || handle->term != snapshot->term) {
             replica_fatal(replica, REPLICA_EXIT_FAILURE, "snapshot %llu is to be installed and was never received",
                           snapshot->index);
             return 0;
@@ -398,7 +398,7 @@ static void load_done(struct work *work)
         return;
     }
     storage_snapshot_reader_close(loading->reader);
-    loading->reader = NULL;
+    loading->reader = nullptr;
     if (loading->error != ERROR_NONE) {
         replica_fatal(replica, loading->error == ERROR_IO ? REPLICA_EXIT_FAILURE : REPLICA_EXIT_DATA,
                       "the snapshot can't be loaded: %s", loading->text.text);
@@ -453,7 +453,7 @@ static void discard_run(struct work *work)
 {
     struct discarded *discarded = work->data;
     lock_table_close(discarded->table);
-    discarded->table = NULL;
+    discarded->table = nullptr;
 }
 
 static void discard_done(struct work *work)
@@ -472,7 +472,7 @@ static void discard_done(struct work *work)
 void snapshots_discard_table(struct replica *replica, struct lock_table *table)
 {
     struct discarded *discarded = calloc(1, sizeof *discarded);
-    CHECK(discarded != NULL);
+    CHECK(discarded != nullptr);
     discarded->replica = replica;
     discarded->table = table;
     discarded->work = (struct work){.run = discard_run, .done = discard_done, .data = discarded};
@@ -491,7 +491,7 @@ int snapshots_fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buf)
     }
     if (replica->stage != STAGE_LOADING) { /* at startup, the table was loaded before libraft started */
         struct lock_table *table = install_take_table(replica, handle);
-        if (table == NULL) {
+        if (table == nullptr) {
             replica_fatal(replica, REPLICA_EXIT_FAILURE, "snapshot %llu was installed but is missing",
                           (unsigned long long)handle.index);
             return 0;
@@ -503,12 +503,12 @@ int snapshots_fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buf)
         apply_observe_table(replica);
         note_none_due(replica);
     }
-    batches_applied(replica, NULL, handle.index);
+    batches_applied(replica, nullptr, handle.index);
     reads_applied(replica, handle.index);
-    if (replica->stage != STAGE_LOADING && replica->options.skipped != NULL) {
+    if (replica->stage != STAGE_LOADING && replica->options.skipped != nullptr) {
         replica->options.skipped(replica->options.arg);
     }
-    if (replica->options.applied != NULL) {
+    if (replica->options.applied != nullptr) {
         replica->options.applied(replica->options.arg, handle.index, replica->table);
     }
     return 0;
@@ -519,7 +519,7 @@ int snapshots_fsm_restore(struct raft_fsm *fsm, struct raft_buffer *buf)
 /* Cancels the pending put in a simulated crash, without waiting for the pool or the disk. libraft must be closing. */
 void snapshots_crash(struct replica *replica)
 {
-    if (replica->snapshots->put != NULL) {
+    if (replica->snapshots->put != nullptr) {
         put_end(replica->snapshots->put, RAFT_CANCELED);
     }
 }
@@ -527,20 +527,20 @@ void snapshots_crash(struct replica *replica)
 void snapshots_free(struct replica *replica, bool crash)
 {
     struct snapshots *snapshots = replica->snapshots;
-    if (snapshots->table_snapshot != NULL) {
+    if (snapshots->table_snapshot != nullptr) {
         lock_table_release_snapshot(replica->table, snapshots->table_snapshot);
-        snapshots->table_snapshot = NULL;
+        snapshots->table_snapshot = nullptr;
     }
-    if (snapshots->loading.reader != NULL && !crash) {
+    if (snapshots->loading.reader != nullptr && !crash) {
         storage_snapshot_reader_close(snapshots->loading.reader);
     }
     lock_table_close(snapshots->loading.table);
-    while (snapshots->discarded != NULL) { /* only after a crash, which discards the pool's tasks */
+    while (snapshots->discarded != nullptr) { /* only after a crash, which discards the pool's tasks */
         struct discarded *discarded = snapshots->discarded;
         snapshots->discarded = discarded->next;
         lock_table_close(discarded->table);
         free(discarded);
     }
     lock_table_close(replica->table);
-    replica->table = snapshots->loading.table = NULL;
+    replica->table = snapshots->loading.table = nullptr;
 }

@@ -26,7 +26,7 @@ static bool parse_incarnation(const char *digits, uint8_t incarnation[16])
     }
     for (size_t i = 0; i < 16; i++) {
         char pair[3] = {digits[2 * i], digits[2 * i + 1], 0};
-        incarnation[i] = (uint8_t)strtoul(pair, NULL, 16);
+        incarnation[i] = (uint8_t)strtoul(pair, nullptr, 16);
     }
     return true;
 }
@@ -34,7 +34,7 @@ static bool parse_incarnation(const char *digits, uint8_t incarnation[16])
 static bool split_port(const char *address, char *host, size_t size, uint16_t *port)
 {
     const char *colon = strrchr(address, ':');
-    if (colon == NULL || colon == address) {
+    if (colon == nullptr || colon == address) {
         return false;
     }
     const char *begin = address;
@@ -84,7 +84,7 @@ bool address_set_raft(struct address *address, struct slice text)
 
 void address_render_host_port(const char *host, uint16_t port, struct buffer *text)
 {
-    bool brackets = strchr(host, ':') != NULL;
+    bool brackets = strchr(host, ':') != nullptr;
     buffer_printf(text, brackets ? "[%s]:%u" : "%s:%u", host, port);
 }
 

@@ -61,7 +61,7 @@ uint64_t clock_mono_ns(const struct replica *replica, uint64_t cluster_ms)
 /* Unlike cluster time, this estimate of it also advances while there is no leader. */
 uint64_t replica_now_estimate_ms(struct replica *replica)
 {
-    if (replica->table == NULL) {
+    if (replica->table == nullptr) {
         return 0;
     }
     return state_time_ms(replica) + (replica_now_ns(replica) - replica->applied_ns) / NS_PER_MS;

@@ -29,7 +29,7 @@ uint32_t feature_version_in_force(const struct replica *replica)
 
 bool feature_version_may_serve(const struct replica *replica)
 {
-    return replica->table != NULL && feature_version_in_force(replica) >= RULES_VERSION_FLOOR;
+    return replica->table != nullptr && feature_version_in_force(replica) >= RULES_VERSION_FLOOR;
 }
 
 bool feature_version_allows(const struct replica *replica, const struct command *command)
@@ -56,7 +56,7 @@ bool feature_version_fits(const struct lock_table *table, const struct entry *en
 /* Returns the newest feature version that the member's build supports, or 0 if that is not known yet. */
 static uint32_t newest_of(const struct member *member)
 {
-    if (member == NULL) {
+    if (member == nullptr) {
         return 0;
     }
     return member->is_self ? rules_version_newest() : member->rules_newest;
@@ -80,7 +80,7 @@ uint32_t feature_version_due(struct replica *replica, uint32_t proposed)
     for (unsigned i = 0; i < configuration->n; i++) {
         const struct member *member = member_by_id(replica, configuration->servers[i].id);
         uint32_t newest = newest_of(member);
-        all = newest < all && (member == NULL || !is_given_up(replica, member)) ? newest : all;
+        all = newest < all && (member == nullptr || !is_given_up(replica, member)) ? newest : all;
     }
     return all > in_force && all > proposed ? all : 0;
 }
@@ -97,9 +97,9 @@ static bool table_is_current(struct replica *replica)
 const char *replica_rules_wait_for(struct replica *replica, uint32_t version)
 {
     if (!table_is_current(replica) || feature_version_in_force(replica) >= version) {
-        return NULL;
+        return nullptr;
     }
-    const char *silent = NULL;
+    const char *silent = nullptr;
     for (size_t i = 0; i < replica->members.n; i++) {
         const struct member *member = replica->members.list[i];
         uint32_t newest = newest_of(member);
@@ -111,8 +111,8 @@ const char *replica_rules_wait_for(struct replica *replica, uint32_t version)
         }
         silent = newest == 0 ? member->address.name : silent;
     }
-    if (silent == NULL) {
-        return NULL;
+    if (silent == nullptr) {
+        return nullptr;
     }
     (void)snprintf(replica->rules_wait, sizeof replica->rules_wait,
                    "%s hasn't been seen since this node started; start it with a batond that supports feature version "

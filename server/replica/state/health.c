@@ -13,7 +13,7 @@ void replica_send_health(struct replica *replica, const struct frame_health *rep
     frame.health.boot_id = slice_of(replica->options.boot_id);
     for (size_t i = 0; i < replica->members.n; i++) {
         const struct member *member = replica->members.list[i];
-        if (member->peer != NULL && !peer_send(member->peer, &frame)) {
+        if (member->peer != nullptr && !peer_send(member->peer, &frame)) {
             continue; /* a lost report does no harm, because the next one replaces it */
         }
     }
@@ -48,7 +48,7 @@ void member_health_forget(struct member *member)
 
 const struct frame_health *member_health_get(const struct replica *replica, const struct member *member)
 {
-    return replica_now_ns(replica) < member->health.expires_ns ? &member->health.report : NULL;
+    return replica_now_ns(replica) < member->health.expires_ns ? &member->health.report : nullptr;
 }
 
 bool member_has_stopped_reporting(const struct replica *replica, const struct member *member)

@@ -15,12 +15,12 @@ struct member *member_by_id(struct replica *replica, uint64_t id)
             return replica->members.list[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool member_reachable(const struct member *member)
 {
-    return member->is_self || (member->peer != NULL && peer_is_up(member->peer) && peer_is_inbound_up(member->peer));
+    return member->is_self || (member->peer != nullptr && peer_is_up(member->peer) && peer_is_inbound_up(member->peer));
 }
 
 uint64_t member_silence_ns(const struct replica *replica)
@@ -31,7 +31,7 @@ uint64_t member_silence_ns(const struct replica *replica)
 bool member_is_silent(const struct replica *replica, const struct member *member)
 {
     uint64_t patience_ns = member_silence_ns(replica);
-    return member->peer != NULL && member->heard && replica_now_ns(replica) - member->heard_ns >= patience_ns;
+    return member->peer != nullptr && member->heard && replica_now_ns(replica) - member->heard_ns >= patience_ns;
 }
 
 bool member_answers(const struct replica *replica, const struct member *member)
@@ -60,7 +60,7 @@ bool members_have_majority(struct replica *replica)
         const struct member *member = member_by_id(replica, configuration->servers[i].id);
         if (configuration->servers[i].role == RAFT_VOTER) {
             voters++;
-            heard += member != NULL && member_reachable(member) &&
+            heard += member != nullptr && member_reachable(member) &&
                      (member->is_self || now_ns - member->heard_ns < patience_ns);
         }
     }
@@ -69,7 +69,7 @@ bool members_have_majority(struct replica *replica)
 
 const char *member_http(struct replica *replica, const struct member *member)
 {
-    if (member->is_self && replica->options.advertise_http != NULL) {
+    if (member->is_self && replica->options.advertise_http != nullptr) {
         return replica->options.advertise_http;
     }
     return member->advertised[0] != 0 ? member->advertised : member->address.http;

@@ -80,10 +80,10 @@ uint64_t replica_leader_id(const struct replica *replica)
 struct member *replica_leader(struct replica *replica)
 {
     if (!replica_running(replica) || replica->raft.state != RAFT_FOLLOWER) {
-        return NULL;
+        return nullptr;
     }
     struct member *member = member_by_id(replica, replica_leader_id(replica));
-    return member == NULL || member->peer == NULL ? NULL : member; /* a leader without a stream counts as none */
+    return member == nullptr || member->peer == nullptr ? nullptr : member; /* a leader without a stream counts as none */
 }
 
 struct lock_table *replica_table(struct replica *replica)

@@ -50,7 +50,7 @@ static bool has_jumped(const struct reading *now, int64_t origin_ms)
 
 static void send_frame(const struct member *member, const struct frame_clock *clock)
 {
-    if (member->peer == NULL) {
+    if (member->peer == nullptr) {
         return;
     }
     const struct frame frame = {.kind = FRAME_CLOCK, .clock = *clock};
@@ -157,7 +157,7 @@ static void poll_voters(struct replica *replica, const struct reading *now, stru
             const struct member *member = member_by_id(replica, configuration->servers[i].id);
             int64_t wall_ms;
             poll->voters++;
-            if (member != NULL && estimate(member, now, &wall_ms)) {
+            if (member != nullptr && estimate(member, now, &wall_ms)) {
                 poll_insert(poll, wall_ms);
             }
         }

@@ -30,14 +30,14 @@ static void resolve_declaration(struct replica *replica, struct replica_wall_tim
     struct timetable timetable;
     facts->declared_hash = 0;
     facts->declared_next_s = 0;
-    if (timetable_field_out_of_range(definition) != NULL) {
+    if (timetable_field_out_of_range(definition) != nullptr) {
         return;
     }
     uint64_t hash = timetable_instants_hash(definition);
     if (timetables_load(replica, definition, now.ms, &timetable)) {
         facts->declared_hash = hash;
         facts->declared_next_s = knows_time(now) ? timetables_next_s(&timetable, now.ms / 1000) : 0;
-    } else if (stored != NULL && stored->hash == hash) {
+    } else if (stored != nullptr && stored->hash == hash) {
         facts->declared_hash = hash;
     }
 }
@@ -105,10 +105,10 @@ static bool resolve_plan(struct replica *replica, struct replica_wall_time now, 
 {
     const struct declaration *declaration = acquire->declaration;
     bool is_stored = lock_table_plan(replica->table, acquire->schedule_id, plan);
-    if (declaration == NULL) {
+    if (declaration == nullptr) {
         return is_stored;
     }
-    resolve_declaration(replica, now, &declaration->definition, is_stored ? plan : NULL, &acquire->facts);
+    resolve_declaration(replica, now, &declaration->definition, is_stored ? plan : nullptr, &acquire->facts);
     acquire->facts.gap = (struct firing_gap){0};
     if (acquire->facts.declared_hash == 0 || (is_stored && plan->hash == acquire->facts.declared_hash)) {
         return is_stored;
@@ -165,7 +165,7 @@ static bool may_have_facts(const struct replica *replica, const struct acquire_c
 {
     struct lock_table_counts counts;
     lock_table_count(replica->table, &counts);
-    return !acquire->is_endless && (counts.timetables > 0 || acquire->declaration != NULL);
+    return !acquire->is_endless && (counts.timetables > 0 || acquire->declaration != nullptr);
 }
 
 static void refresh_firing(struct replica *replica, struct replica_wall_time now, struct acquire_command *acquire)
@@ -245,6 +245,6 @@ void facts_resolve(struct replica *replica, struct replica_wall_time now, struct
         struct timetable_plan plan;
         bool is_stored = lock_table_plan(replica->table, put->schedule_id, &plan);
         put->facts = (struct firing_facts){0};
-        resolve_declaration(replica, now, &put->declaration.definition, is_stored ? &plan : NULL, &put->facts);
+        resolve_declaration(replica, now, &put->declaration.definition, is_stored ? &plan : nullptr, &put->facts);
     }
 }

@@ -55,7 +55,7 @@ struct ticks {
 void ticks_start(struct replica *replica)
 {
     struct ticks *ticks = calloc(1, sizeof *ticks);
-    CHECK(ticks != NULL && replica->timetables->ticks == NULL);
+    CHECK(ticks != nullptr && replica->timetables->ticks == nullptr);
     struct lock_table_counts counts;
     lock_table_count(replica->table, &counts);
     /* The outage before this leadership starts at the last entry's agreed time or, without one, at the earliest
@@ -69,7 +69,7 @@ void ticks_start(struct replica *replica)
 void ticks_stop(struct replica *replica)
 {
     free(replica->timetables->ticks);
-    replica->timetables->ticks = NULL;
+    replica->timetables->ticks = nullptr;
     replica->timetables->unusable.len = 0;
 }
 
@@ -81,7 +81,7 @@ void ticks_stop(struct replica *replica)
  *   service had been up. */
 static bool is_serving(struct replica *replica)
 {
-    return replica->timetables->ticks != NULL && replica_leads(replica) && replica->clock.ready &&
+    return replica->timetables->ticks != nullptr && replica_leads(replica) && replica->clock.ready &&
            replica->seen_reserve && members_have_majority(replica);
 }
 

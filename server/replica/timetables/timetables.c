@@ -16,7 +16,7 @@ void schedule_name_set(struct schedule_name *name, struct slice id)
 struct cron_cache *timetables_cache(struct replica *replica)
 {
     struct timetables *timetables = replica->timetables;
-    if (timetables->cache == NULL) {
+    if (timetables->cache == nullptr) {
         timetables->cache = cron_cache_open();
     }
     return timetables->cache;

@@ -30,7 +30,7 @@ struct timetables {
 
 static inline struct slice schedule_name_slice(const struct schedule_name *name)
 {
-    return (struct slice){.base = name->len == 0 ? NULL : name->bytes, .len = name->len};
+    return (struct slice){.base = name->len == 0 ? nullptr : name->bytes, .len = name->len};
 }
 void schedule_name_set(struct schedule_name *name, struct slice id);
 

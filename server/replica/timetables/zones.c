@@ -67,7 +67,7 @@ static void note_difference(const struct replica *replica, struct member *member
 void zones_take(struct replica *replica, struct member *member, const struct frame_zones *frame)
 {
     const struct zones *zones = replica->timetables->zones;
-    if (zones == NULL || zones->complete->from_s != frame->from_s) {
+    if (zones == nullptr || zones->complete->from_s != frame->from_s) {
         return; /* the digests cover different days: it is around midnight UTC, or one of the clocks is wrong */
     }
     const struct zone_list *own = zones->complete;
@@ -106,7 +106,7 @@ static void send_list(const struct member *member, const struct zone_list *list)
     const struct frame frame = {
         .kind = FRAME_ZONES,
         .zones = {.from_s = list->from_s, .keys = list->keys, .digests = list->digests, .n_zones = list->n}};
-    if (member->peer != NULL && !peer_send(member->peer, &frame)) {
+    if (member->peer != nullptr && !peer_send(member->peer, &frame)) {
         return; /* the list is sent again after the next walk */
     }
 }
@@ -149,10 +149,10 @@ static struct zones *zones_of(struct replica *replica)
 {
     struct timetables *timetables = replica->timetables;
     struct timetable_plan plan;
-    if (timetables->zones == NULL && replica->members.n > 1 &&
+    if (timetables->zones == nullptr && replica->members.n > 1 &&
         lock_table_plan_after(replica->table, (struct slice){0}, &plan)) {
         timetables->zones = calloc(1, sizeof *timetables->zones);
-        CHECK(timetables->zones != NULL);
+        CHECK(timetables->zones != nullptr);
         timetables->zones->found = &timetables->zones->lists[0];
         timetables->zones->complete = &timetables->zones->lists[1];
     }
@@ -162,7 +162,7 @@ static struct zones *zones_of(struct replica *replica)
 void zones_tick(struct replica *replica)
 {
     struct zones *zones = zones_of(replica);
-    if (zones == NULL || (!zones->is_walking && !begin_walk(replica))) {
+    if (zones == nullptr || (!zones->is_walking && !begin_walk(replica))) {
         return;
     }
     int64_t now_s = replica_wall_time(replica).ms / 1000;

@@ -48,13 +48,13 @@ struct duplicates *duplicates_find(const struct waiters *waiters, struct slice s
                                    struct slice text)
 {
     struct hashed_link *link = hashed_first(&waiters->by_duplicate, kin_hash(waiters, schedule_id, kind, text));
-    for (; link != NULL; link = hashed_next(link)) {
+    for (; link != nullptr; link = hashed_next(link)) {
         struct duplicates *duplicates = OWNER_OF(link, struct duplicates, link);
         if (duplicates->kind == kind && is_kin(duplicates, schedule_id, text)) {
             return duplicates;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Returns the set of the schedule's waiters that are in one of this leader's queues, or NULL if there are none. */
@@ -72,9 +72,9 @@ void duplicates_join(struct waiters *waiters, struct waiter *waiter, enum duplic
         return;
     }
     struct duplicates *duplicates = duplicates_find(waiters, waiter->command.schedule_id, kind, text);
-    if (duplicates == NULL) {
+    if (duplicates == nullptr) {
         duplicates = calloc(1, sizeof *duplicates);
-        CHECK(duplicates != NULL);
+        CHECK(duplicates != nullptr);
         duplicates->kind = kind;
         hashed_put(&waiters->by_duplicate, &duplicates->link,
                    kin_hash(waiters, waiter->command.schedule_id, kind, text));
@@ -87,19 +87,19 @@ void duplicates_join(struct waiters *waiters, struct waiter *waiter, enum duplic
 static struct waiter *kin_after(const struct waiter *waiter, enum duplicate_kind kind)
 {
     struct chain_link *next = waiter->duplicate_links[kind].next;
-    return next == NULL ? NULL : OWNER_OF(next, struct waiter, duplicate_links[kind]);
+    return next == nullptr ? nullptr : OWNER_OF(next, struct waiter, duplicate_links[kind]);
 }
 
 void duplicates_leave(struct waiters *waiters, struct waiter *waiter, enum duplicate_kind kind)
 {
     struct duplicates *duplicates = waiter->duplicates[kind];
-    if (duplicates == NULL) {
+    if (duplicates == nullptr) {
         return;
     }
     if (duplicates->next == waiter) {
         duplicates->next = kin_after(waiter, kind);
     }
-    waiter->duplicates[kind] = NULL;
+    waiter->duplicates[kind] = nullptr;
     chain_remove(&waiter->duplicate_links[kind]);
     if (duplicates->waiters.n == 0) {
         chain_remove(&duplicates->dirty);

@@ -42,19 +42,19 @@ static bool is_text(const char *text, size_t len, struct slice slice)
 struct wait_group *waiters_group(const struct waiters *waiters, struct slice name)
 {
     struct hashed_link *link = hashed_first(&waiters->by_name, waiters_hash(waiters, name));
-    for (; link != NULL; link = hashed_next(link)) {
+    for (; link != nullptr; link = hashed_next(link)) {
         struct wait_group *group = OWNER_OF(link, struct wait_group, by_name);
         if (is_text(group->name, group->name_len, name)) {
             return group;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static struct wait_group *wait_group_new(struct waiters *waiters, struct slice name)
 {
     struct wait_group *group = calloc(1, sizeof *group + name.len);
-    CHECK(group != NULL);
+    CHECK(group != nullptr);
     memcpy(group->name, name.base, name.len);
     group->name_len = name.len;
     hashed_put(&waiters->by_name, &group->by_name, waiters_hash(waiters, name));
@@ -79,22 +79,22 @@ void wait_group_drop(struct waiters *waiters, struct wait_group *group)
 struct wait_queue *waiters_queue(const struct waiters *waiters, struct slice job)
 {
     struct hashed_link *link = hashed_first(&waiters->by_id, waiters_hash(waiters, job));
-    for (; link != NULL; link = hashed_next(link)) {
+    for (; link != nullptr; link = hashed_next(link)) {
         struct wait_queue *queue = OWNER_OF(link, struct wait_queue, by_id);
         if (is_text(queue->id, queue->id_len, job)) {
             return queue;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void wait_queue_leave_group(struct waiters *waiters, struct wait_queue *queue)
 {
     struct wait_group *group = queue->group;
-    if (group == NULL) {
+    if (group == nullptr) {
         return;
     }
-    queue->group = NULL;
+    queue->group = nullptr;
     min_heap_remove(&group->candidates, &queue->candidate);
     chain_remove(&queue->of_group);
     group->n_parked -= queue->n_parked;
@@ -104,8 +104,8 @@ static void wait_queue_leave_group(struct waiters *waiters, struct wait_queue *q
 /* Moves the queue to the group `name`. The queue is in no group if `name` is absent, or if it `has_several_groups`. */
 void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, struct slice name)
 {
-    name = queue->has_several_groups ? slice_of(NULL) : name;
-    if (queue->group != NULL && slice_is_present(name) && is_text(queue->group->name, queue->group->name_len, name)) {
+    name = queue->has_several_groups ? slice_of(nullptr) : name;
+    if (queue->group != nullptr && slice_is_present(name) && is_text(queue->group->name, queue->group->name_len, name)) {
         return;
     }
     wait_queue_leave_group(waiters, queue);
@@ -114,7 +114,7 @@ void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, str
         return;
     }
     struct wait_group *group = waiters_group(waiters, name);
-    queue->group = group == NULL ? wait_group_new(waiters, name) : group;
+    queue->group = group == nullptr ? wait_group_new(waiters, name) : group;
     queue->group->n_parked += queue->n_parked;
     chain_append(&queue->group->queues, &queue->of_group);
 }
@@ -122,7 +122,7 @@ void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, str
 static struct wait_queue *wait_queue_new(struct waiters *waiters, struct slice id, struct slice group)
 {
     struct wait_queue *queue = calloc(1, sizeof *queue + id.len);
-    CHECK(queue != NULL);
+    CHECK(queue != nullptr);
     memcpy(queue->id, id.base, id.len);
     queue->id_len = id.len;
     hashed_put(&waiters->by_id, &queue->by_id, waiters_hash(waiters, id));
@@ -154,12 +154,12 @@ static void wait_queue_free(struct waiters *waiters, struct wait_queue *queue)
 static struct waiter *waiter_new(struct waiters *waiters, const struct acquire_command *command, size_t bytes)
 {
     struct waiter *waiter = calloc(1, sizeof *waiter + bytes);
-    CHECK(waiter != NULL);
+    CHECK(waiter != nullptr);
     waiter->command = *command;
     waiter->command.facts = (struct firing_facts){0};
     waiter->command.parents = (struct parent_facts){0};
     waiter->command.wait_age = WAIT_NONE;
-    if (command->declaration != NULL) {
+    if (command->declaration != nullptr) {
         waiter->declaration = *command->declaration;
         waiter->command.declaration = &waiter->declaration;
     }
@@ -179,8 +179,8 @@ struct waiter *waiter_new_own(struct waiters *waiters, struct operation *operati
 struct waiter *waiter_new_foreign(struct waiters *waiters, const struct acquire_command *command)
 {
     struct acquire_command measured = *command;
-    struct declaration declaration = command->declaration != NULL ? *command->declaration : (struct declaration){0};
-    struct waiter *waiter = waiter_new(waiters, command, acquire_move_texts(&measured, &declaration, NULL));
+    struct declaration declaration = command->declaration != nullptr ? *command->declaration : (struct declaration){0};
+    struct waiter *waiter = waiter_new(waiters, command, acquire_move_texts(&measured, &declaration, nullptr));
     (void)acquire_move_texts(&waiter->command, &waiter->declaration, waiter->bytes);
     chain_append(&waiters->foreign, &waiter->origin);
     return waiter;
@@ -193,11 +193,11 @@ void waiter_move(struct waiters *waiters, struct waiter *waiter, enum waiter_sta
     waiters->n_states[state]++;
     bool parked = waiter->state == WAITER_PARKED;
     bool parks = state == WAITER_PARKED;
-    if (waiter->queue != NULL && parked != parks) {
+    if (waiter->queue != nullptr && parked != parks) {
         int64_t more = parks ? 1 : -1;
         waiter->was_next = parked && waiter->queue->next == waiter;
         waiter->queue->n_parked += (uint64_t)more;
-        if (waiter->queue->group != NULL) {
+        if (waiter->queue->group != nullptr) {
             waiter->queue->group->n_parked += (uint64_t)more;
         }
     }
@@ -214,7 +214,7 @@ struct slice waiter_occurrence(const struct waiter *waiter)
 static void note_other_group(struct waiters *waiters, struct wait_queue *queue, struct slice name)
 {
     const struct wait_group *group = queue->group;
-    if (queue->is_rolling && group != NULL && slice_is_present(name) && !is_text(group->name, group->name_len, name)) {
+    if (queue->is_rolling && group != nullptr && slice_is_present(name) && !is_text(group->name, group->name_len, name)) {
         queue->has_several_groups = true;
         wait_queue_leave_group(waiters, queue);
         wait_queue_mark(waiters, queue);
@@ -225,7 +225,7 @@ static void choose_queue(struct waiters *waiters, struct waiter *waiter, struct 
 {
     const struct queue_names names = lock_table_queue_of(table, &waiter->command);
     struct wait_queue *queue = waiters_queue(waiters, names.job);
-    waiter->queue = queue == NULL ? wait_queue_new(waiters, names.job, names.group) : queue;
+    waiter->queue = queue == nullptr ? wait_queue_new(waiters, names.job, names.group) : queue;
     waiter->is_participant = !slice_equal(names.job, waiter->command.schedule_id);
     if (waiter->is_participant && !waiter->queue->is_rolling) {
         waiter->queue->is_rolling = true;
@@ -266,7 +266,7 @@ static bool waiter_precedes(struct chain_link *link, struct chain_link *other)
 static void insert_in_order(struct waiter *waiter)
 {
     chain_insert_sorted(&waiter->queue->waiters, &waiter->place, waiter_precedes);
-    waiter->has_overtaken = waiter->place.next != NULL;
+    waiter->has_overtaken = waiter->place.next != nullptr;
     /* A group serves its queues by the arrival of their next waiters. A waiter that overtakes another therefore takes
      * over that one's arrival number, so that the job keeps its place in the group. */
     if (waiter->has_overtaken) {
@@ -289,7 +289,7 @@ void waiter_change_turn(struct waiters *waiters, struct waiter *waiter, const st
     waiter->order = order_in_round(probe);
     insert_in_order(waiter);
     wait_queue_mark(waiters, queue);
-    if (queue->sweep != NULL) {
+    if (queue->sweep != nullptr) {
         wait_queue_sweep(waiters, queue);
     }
 }
@@ -303,7 +303,7 @@ static void take_place(struct waiter *waiter, struct lock_table *table)
     }
     waiter->is_in_round = probe.round != 0;
     waiter->order =
-        waiters->last != NULL ? OWNER_OF(waiters->last, struct waiter, place)->order : (struct wait_order){0};
+        waiters->last != nullptr ? OWNER_OF(waiters->last, struct waiter, place)->order : (struct wait_order){0};
     if (waiter->command.facts.is_planned) {
         waiter->order.planned_s = waiter->command.facts.instant_s;
     }
@@ -351,14 +351,14 @@ void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_t
 void waiter_leave(struct waiters *waiters, struct waiter *waiter)
 {
     struct wait_queue *queue = waiter->queue;
-    if (queue == NULL) {
+    if (queue == nullptr) {
         return;
     }
     waiter_settle(waiters, waiter, false);
     if (waiter->state == WAITER_PARKED || waiter->state == WAITER_NEW || waiter->state == WAITER_CALLED) {
         waiter_move(waiters, waiter, WAITER_QUEUED);
     }
-    struct waiter *after = waiter->place.next == NULL ? NULL : OWNER_OF(waiter->place.next, struct waiter, place);
+    struct waiter *after = waiter->place.next == nullptr ? nullptr : OWNER_OF(waiter->place.next, struct waiter, place);
     queue->next = queue->next == waiter ? after : queue->next;
     queue->sweep = queue->sweep == waiter ? after : queue->sweep;
     if (waiter->was_next) { /* the leaving waiter may have blocked the queue, or determined its group */
@@ -369,7 +369,7 @@ void waiter_leave(struct waiters *waiters, struct waiter *waiter)
     waiter->has_waited = false;
     waiter->is_rotating = false;
     waiter->was_next = false;
-    waiter->queue = NULL;
+    waiter->queue = nullptr;
     chain_remove(&waiter->place);
     chain_remove(&waiter->rotation);
     chain_remove(&waiter->standby);
@@ -384,8 +384,8 @@ void waiter_leave(struct waiters *waiters, struct waiter *waiter)
 static void tally_leave(struct waiters *waiters, struct waiter *waiter)
 {
     struct wait_tally *tally = waiter->tally;
-    waiter->tally = NULL;
-    if (tally != NULL && --tally->n == 0) {
+    waiter->tally = nullptr;
+    if (tally != nullptr && --tally->n == 0) {
         hashed_remove(&waiters->tallies, &tally->by_id);
         free(tally);
     }
@@ -439,34 +439,34 @@ void waiter_number(struct waiters *waiters, struct waiter *waiter, uint64_t memb
 struct waiter *waiters_find(const struct waiters *waiters, uint64_t member_id, uint64_t number, bool own)
 {
     struct hashed_link *link = hashed_first(&waiters->by_number, number_hash(waiters, member_id, number));
-    for (; link != NULL; link = hashed_next(link)) {
+    for (; link != nullptr; link = hashed_next(link)) {
         struct waiter *waiter = OWNER_OF(link, struct waiter, by_number);
-        if (waiter->member_id == member_id && waiter->number == number && (waiter->own != NULL) == own) {
+        if (waiter->member_id == member_id && waiter->number == number && (waiter->own != nullptr) == own) {
             return waiter;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static struct wait_tally *find_tally(const struct waiters *waiters, struct slice id)
 {
     struct hashed_link *link = hashed_first(&waiters->tallies, waiters_hash(waiters, id));
-    for (; link != NULL; link = hashed_next(link)) {
+    for (; link != nullptr; link = hashed_next(link)) {
         struct wait_tally *tally = OWNER_OF(link, struct wait_tally, by_id);
         if (is_text(tally->id, tally->id_len, id)) {
             return tally;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void waiter_count_passed(struct waiters *waiters, struct waiter *waiter)
 {
     struct slice id = waiter->command.schedule_id;
     struct wait_tally *tally = find_tally(waiters, id);
-    if (tally == NULL) {
+    if (tally == nullptr) {
         tally = calloc(1, sizeof *tally + id.len);
-        CHECK(tally != NULL);
+        CHECK(tally != nullptr);
         memcpy(tally->id, id.base, id.len);
         tally->id_len = id.len;
         hashed_put(&waiters->tallies, &tally->by_id, waiters_hash(waiters, id));
@@ -478,5 +478,5 @@ void waiter_count_passed(struct waiters *waiters, struct waiter *waiter)
 uint64_t waiters_passed(const struct waiters *waiters, struct slice schedule_id)
 {
     const struct wait_tally *tally = find_tally(waiters, schedule_id);
-    return tally == NULL ? 0 : tally->n;
+    return tally == nullptr ? 0 : tally->n;
 }

@@ -9,19 +9,19 @@
 static struct waiter *after(const struct waiter *waiter)
 {
     struct chain_link *next = waiter->place.next;
-    return next == NULL ? NULL : OWNER_OF(next, struct waiter, place);
+    return next == nullptr ? nullptr : OWNER_OF(next, struct waiter, place);
 }
 
 static struct waiter *first_of(const struct wait_queue *queue)
 {
     struct chain_link *first = queue->waiters.first;
-    return first == NULL ? NULL : OWNER_OF(first, struct waiter, place);
+    return first == nullptr ? nullptr : OWNER_OF(first, struct waiter, place);
 }
 
 static void want_no_look(struct wait_queue *queue)
 {
     chain_remove(&queue->ready);
-    if (queue->group != NULL) {
+    if (queue->group != nullptr) {
         min_heap_remove(&queue->group->candidates, &queue->candidate);
     }
 }
@@ -30,16 +30,16 @@ static void want_no_look(struct wait_queue *queue)
  * NULL, and unmarks the queue, if there is no such waiter or the queue is blocked. */
 struct waiter *wait_queue_next(struct waiters *waiters, struct wait_queue *queue)
 {
-    while (queue->next != NULL && queue->next->state != WAITER_PARKED) {
+    while (queue->next != nullptr && queue->next->state != WAITER_PARKED) {
         queue->next = after(queue->next);
     }
-    if (queue->next == NULL || queue->is_blocked) {
+    if (queue->next == nullptr || queue->is_blocked) {
         want_no_look(queue);
-        return NULL;
+        return nullptr;
     }
-    if (queue->group != NULL) {
+    if (queue->group != nullptr) {
         min_heap_put(&queue->group->candidates, &queue->candidate, queue->next->arrival);
-    } else if (queue->ready.chain == NULL) {
+    } else if (queue->ready.chain == nullptr) {
         chain_append(&waiters->ready_queues, &queue->ready);
     }
     return queue->next;
@@ -47,7 +47,7 @@ struct waiter *wait_queue_next(struct waiters *waiters, struct wait_queue *queue
 
 void wait_group_mark(struct waiters *waiters, struct wait_group *group)
 {
-    if (group->n_parked > 0 && group->ready.chain == NULL) {
+    if (group->n_parked > 0 && group->ready.chain == nullptr) {
         chain_append(&waiters->ready_groups, &group->ready);
     }
 }
@@ -55,7 +55,7 @@ void wait_group_mark(struct waiters *waiters, struct wait_group *group)
 /* Has the scheduler probe the queue from queue->next on. */
 static void wait_queue_want(struct waiters *waiters, struct wait_queue *queue)
 {
-    if (wait_queue_next(waiters, queue) != NULL && queue->group != NULL) {
+    if (wait_queue_next(waiters, queue) != nullptr && queue->group != nullptr) {
         wait_group_mark(waiters, queue->group);
     }
 }
@@ -77,7 +77,7 @@ void wait_queue_block(struct waiters *waiters, struct wait_queue *queue)
 void wait_queue_sweep(struct waiters *waiters, struct wait_queue *queue)
 {
     queue->sweep = first_of(queue);
-    if (queue->swept.chain == NULL) {
+    if (queue->swept.chain == nullptr) {
         chain_append(&waiters->swept, &queue->swept);
     }
 }
@@ -85,7 +85,7 @@ void wait_queue_sweep(struct waiters *waiters, struct wait_queue *queue)
 void wait_queue_recheck(struct waiters *waiters, struct wait_queue *queue)
 {
     queue->is_moved = true;
-    if (queue->swept.chain == NULL) {
+    if (queue->swept.chain == nullptr) {
         chain_append(&waiters->swept, &queue->swept);
     }
 }
@@ -93,7 +93,7 @@ void wait_queue_recheck(struct waiters *waiters, struct wait_queue *queue)
 void duplicates_mark(struct waiters *waiters, struct duplicates *duplicates)
 {
     duplicates->next = OWNER_OF(duplicates->waiters.first, struct waiter, duplicate_links[duplicates->kind]);
-    if (duplicates->dirty.chain == NULL) {
+    if (duplicates->dirty.chain == nullptr) {
         chain_append(&waiters->dirty, &duplicates->dirty);
     }
 }
@@ -110,13 +110,13 @@ void waiter_settle(struct waiters *waiters, struct waiter *waiter, bool took_slo
         return;
     }
     waiter->is_hope = false;
-    waiter->counted_in_group = NULL;
+    waiter->counted_in_group = nullptr;
     queue->n_hopes--;
     waiter->duplicates[DUPLICATE_SCHEDULE]->n_hopes--;
     if (!took_slot) {
         wait_queue_mark(waiters, queue);
     }
-    if (group == NULL) {
+    if (group == nullptr) {
         return;
     }
     group->n_hopes--;
@@ -140,7 +140,7 @@ void waiter_park(struct waiters *waiters, struct waiter *waiter)
     waiter_move(waiters, waiter, WAITER_PARKED);
     if (was_proposed || waiter->has_overtaken) {
         wait_queue_mark(waiters, queue);
-    } else if (!queue->is_blocked && queue->next == NULL) {
+    } else if (!queue->is_blocked && queue->next == nullptr) {
         queue->next = waiter;
         wait_queue_want(waiters, queue);
     }
@@ -160,7 +160,7 @@ void waiter_call(struct waiters *waiters, struct waiter *waiter, enum call call)
     waiter->counted_in_group = queue->group;
     queue->n_hopes++;
     waiter->duplicates[DUPLICATE_SCHEDULE]->n_hopes++;
-    if (queue->group != NULL) {
+    if (queue->group != nullptr) {
         queue->group->n_hopes++;
     }
 }

@@ -27,10 +27,10 @@ void waiter_dismiss(struct waiters *waiters, struct waiter *waiter)
 
 void standbys_note_lapse(struct wait_queue *queue, struct wait_group *group, uint64_t token)
 {
-    if (queue != NULL && queue->lapsed_token < token) {
+    if (queue != nullptr && queue->lapsed_token < token) {
         queue->lapsed_token = token;
     }
-    if (group != NULL && group->lapsed_token < token) {
+    if (group != nullptr && group->lapsed_token < token) {
         group->lapsed_token = token;
     }
 }
@@ -39,7 +39,7 @@ bool standby_dismiss_after_lapse(struct waiters *waiters, struct waiter *waiter)
 {
     const struct wait_queue *queue = waiter->queue;
     bool is_older = waiter->next_token <= queue->lapsed_token ||
-                    (queue->group != NULL && waiter->next_token <= queue->group->lapsed_token);
+                    (queue->group != nullptr && waiter->next_token <= queue->group->lapsed_token);
     if (!is_older || !may_be_dismissed(waiter)) {
         return false;
     }
@@ -51,7 +51,7 @@ bool standby_dismiss_after_lapse(struct waiters *waiters, struct waiter *waiter)
 
 static bool has_old_standby(const struct chain *standbys, uint64_t now_ns)
 {
-    for (struct chain_link *link = standbys->first; link != NULL; link = link->next) {
+    for (struct chain_link *link = standbys->first; link != nullptr; link = link->next) {
         const struct waiter *waiter = standby_of(link);
         if (may_be_dismissed(waiter) && now_ns - waiter->arrived_ns >= LIMIT_PROVISIONAL_MS * NS_PER_MS) {
             return true;
@@ -65,7 +65,7 @@ static bool has_old_standby(const struct chain *standbys, uint64_t now_ns)
  * displace each other without end. */
 static void dismiss_all(struct waiters *waiters, const struct chain *standbys)
 {
-    for (struct chain_link *link = standbys->first, *next; link != NULL; link = next) {
+    for (struct chain_link *link = standbys->first, *next; link != nullptr; link = next) {
         next = link->next;
         if (may_be_dismissed(standby_of(link))) {
             waiter_dismiss(waiters, standby_of(link));

@@ -49,7 +49,7 @@ static void give_back_release(struct give_back *give_back, const struct outcome 
         .token = is_held ? outcome->grant.token : outcome->run.token,
         .has_outcome = true,
         .outcome = RUN_ABANDONED,
-        .bound_holder = give_back->permit != NULL ? give_back->permit->holder : (struct slice){0},
+        .bound_holder = give_back->permit != nullptr ? give_back->permit->holder : (struct slice){0},
     };
     give_back_set_time_limit(give_back, is_held ? outcome->grant.remaining_ms : 0);
     give_back->owner->callbacks->found(give_back, &release);
@@ -58,7 +58,7 @@ static void give_back_release(struct give_back *give_back, const struct outcome 
 
 static void give_back_repeat_acquire(struct give_back *give_back, struct acquire_command acquire)
 {
-    acquire.declaration = NULL; /* declaring the timetable again, this late, could overwrite a newer one */
+    acquire.declaration = nullptr; /* declaring the timetable again, this late, could overwrite a newer one */
     bool is_short = acquire.has_ttl && acquire.ttl_ms < GIVE_BACK_UNKNOWN_MS;
     give_back_set_time_limit(give_back, is_short ? acquire.ttl_ms : GIVE_BACK_UNKNOWN_MS);
     give_back_submit(give_back, (struct command){.kind = COMMAND_ACQUIRE, .acquire = acquire});
@@ -72,7 +72,7 @@ void give_back_start(struct give_backs *give_backs, struct give_back *give_back,
     give_back->schedule_id_len = acquire->schedule_id.len;
     give_back->lets_expire = acquire->lets_expire;
     give_back->owner = give_backs;
-    if (outcome != NULL) {
+    if (outcome != nullptr) {
         give_back_release(give_back, outcome);
     } else {
         give_back_repeat_acquire(give_back, *acquire);
@@ -82,7 +82,7 @@ void give_back_start(struct give_backs *give_backs, struct give_back *give_back,
 static void give_back_delay(struct give_back *give_back)
 {
     struct give_backs *give_backs = give_back->owner;
-    if (give_backs->delayed == NULL) {
+    if (give_backs->delayed == nullptr) {
         loop_timer_start(give_backs->loop, give_backs->timer, GIVE_BACK_DELAY_MS);
     }
     give_back->next = give_backs->delayed;
@@ -95,7 +95,7 @@ static void attempt_done(struct operation *operation, enum operation_status stat
     const struct give_backs *give_backs = give_back->owner;
     bool is_acquire = operation->command.kind == COMMAND_ACQUIRE;
     bool is_applied = status == OPERATION_APPLIED;
-    if (!is_acquire && give_backs->callbacks->attempted != NULL) {
+    if (!is_acquire && give_backs->callbacks->attempted != nullptr) {
         give_backs->callbacks->attempted(give_back, &operation->command, status, outcome);
     }
     if (is_acquire && is_applied && give_back_finds_grant(outcome) && !give_backs->is_stopping) {
@@ -110,7 +110,7 @@ static void attempt_done(struct operation *operation, enum operation_status stat
 static void give_backs_timer_fired(void *arg)
 {
     struct give_backs *give_backs = arg;
-    while (give_backs->delayed != NULL) { /* replica_submit never calls back, so the list doesn't grow meanwhile */
+    while (give_backs->delayed != nullptr) { /* replica_submit never calls back, so the list doesn't grow meanwhile */
         struct give_back *give_back = give_backs->delayed;
         give_backs->delayed = give_back->next;
         give_back_submit(give_back, give_back->operation.command);
@@ -128,7 +128,7 @@ void give_backs_stop(struct give_backs *give_backs)
 {
     give_backs->is_stopping = true;
     loop_timer_stop(give_backs->loop, give_backs->timer);
-    while (give_backs->delayed != NULL) {
+    while (give_backs->delayed != nullptr) {
         struct give_back *give_back = give_backs->delayed;
         give_backs->delayed = give_back->next;
         give_backs->callbacks->done(give_back);

@@ -34,25 +34,25 @@ static void *row_run(void *argument)
     char schedule[BATON_NAME_MAX + 1];
     const struct baton_timetable timetable = {.cron = getenv("CRON"), .timezone = "UTC"};
     struct baton_request request = {.schedule = schedule, .ttl_ms = 60000};
-    if (timetable.cron != NULL) {
+    if (timetable.cron != nullptr) {
         request.timetable = &timetable;
         request.occurrence = BATON_FIRING;
     }
     const struct baton_options options = {.endpoints = getenv("BATON_ENDPOINT"), .ca_file = getenv("BATON_CA_FILE")};
-    require(row->client != NULL || baton_open(&options, &row->client, NULL) == BATON_OK);
+    require(row->client != nullptr || baton_open(&options, &row->client, nullptr) == BATON_OK);
     for (unsigned long number = row->first; number < row->calls; number += row->step) {
         (void)snprintf(schedule, sizeof schedule, "%s.%lu", row->prefix, number);
-        struct baton_lock *lock = NULL;
+        struct baton_lock *lock = nullptr;
         struct baton_result result;
         if (baton_acquire(row->client, &request, &lock, &result) != BATON_OK) {
             require(result.http_status == 409);
             continue;
         }
-        require(baton_keep(lock, on_event, NULL) == BATON_OK);
+        require(baton_keep(lock, on_event, nullptr) == BATON_OK);
         row->ran++;
-        require(baton_report(lock, &(struct baton_ending){.outcome = BATON_SUCCEEDED}, NULL) == BATON_OK);
+        require(baton_report(lock, &(struct baton_ending){.outcome = BATON_SUCCEEDED}, nullptr) == BATON_OK);
     }
-    return NULL;
+    return nullptr;
 }
 
 int main(void)
@@ -62,19 +62,19 @@ int main(void)
     char calls[16];
     char at_once[16];
     while (scanf("%63s %15s %15s", prefix, calls, at_once) == 3) {
-        const unsigned long count = strtoul(at_once, NULL, 10);
+        const unsigned long count = strtoul(at_once, nullptr, 10);
         require(count <= MAX_AT_ONCE);
         for (unsigned long i = 0; i < count; i++) {
             rows[i] = (struct row){.client = rows[i].client,
                                    .prefix = prefix,
                                    .first = i,
-                                   .calls = strtoul(calls, NULL, 10),
+                                   .calls = strtoul(calls, nullptr, 10),
                                    .step = count};
-            require(pthread_create(&rows[i].thread, NULL, row_run, &rows[i]) == 0);
+            require(pthread_create(&rows[i].thread, nullptr, row_run, &rows[i]) == 0);
         }
         unsigned long ran = 0;
         for (unsigned long i = 0; i < count; i++) {
-            require(pthread_join(rows[i].thread, NULL) == 0);
+            require(pthread_join(rows[i].thread, nullptr) == 0);
             ran += rows[i].ran;
         }
         (void)printf("%lu\n", ran);

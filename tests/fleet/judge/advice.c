@@ -135,7 +135,7 @@ static struct spans job_find_pending(const struct history *history, int index)
 static const char *finding_name_shown(const struct finding *finding)
 {
     const char *space = strrchr(finding->next, ' ');
-    return space != NULL ? space + 1 : "";
+    return space != nullptr ? space + 1 : "";
 }
 
 /* Whether the advice is `baton status JOB`, and leads to a job that is paused, or to a problem with a step of its own.
@@ -143,19 +143,19 @@ static const char *finding_name_shown(const struct finding *finding)
 static bool finding_awaits_job(const struct history *history, const struct finding *finding, const struct probe *probe)
 {
     int hops = 0;
-    for (; finding != NULL && finding_is_problem(finding) && strstr(finding->next, "baton status ") == finding->next;
+    for (; finding != nullptr && finding_is_problem(finding) && strstr(finding->next, "baton status ") == finding->next;
          hops++) {
         const int shown = history_find_job(history, finding_name_shown(finding));
-        finding = shown != NONE && hops < JOBS_MAX ? probe->jobs[shown] : NULL;
+        finding = shown != NONE && hops < JOBS_MAX ? probe->jobs[shown] : nullptr;
     }
-    return hops > 0 && finding != NULL && (finding_is_problem(finding) || strcmp(finding->state, "paused") == 0);
+    return hops > 0 && finding != nullptr && (finding_is_problem(finding) || strcmp(finding->state, "paused") == 0);
 }
 
 /* Whether the job is a rolling job whose round needs a host that is away and not drained. */
 static bool job_lacks_host(const struct history *history, const struct job *job, int64_t at_ms)
 {
     const struct job_spec *spec = job_find_spec(job, at_ms, at_ms);
-    for (int host = 0; spec != NULL && spec->is_rolling && host < history->journal->machine_count; host++) {
+    for (int host = 0; spec != nullptr && spec->is_rolling && host < history->journal->machine_count; host++) {
         if (history->machines[host].host == host && spans_contain(job->members[host].listed.surely, at_ms) &&
             spans_contain(history->hosts[host].away.surely, at_ms) &&
             !spans_contain(history->hosts[host].drained.surely, at_ms)) {
@@ -293,10 +293,10 @@ static struct breach breach_make_for_step(const struct history *history, const c
                             .from_ms = action->began_ms - GRACE_MS,
                             .at_ms = at_ms};
     const char *verb = strstr(action->line, "baton ");
-    breach_tag_value(&breach, "next-is", verb != NULL ? verb + strlen("baton ") : "other");
+    breach_tag_value(&breach, "next-is", verb != nullptr ? verb + strlen("baton ") : "other");
     breach_tag_finding(&breach, step->finding);
-    const struct job_spec *spec = breach.job != NONE ? job_find_spec(&history->jobs[breach.job], at_ms, at_ms) : NULL;
-    if (spec != NULL) {
+    const struct job_spec *spec = breach.job != NONE ? job_find_spec(&history->jobs[breach.job], at_ms, at_ms) : nullptr;
+    if (spec != nullptr) {
         breach_tag_spec(&breach, spec);
         breach_tag_if(&breach, job_has_paused_failure(history, &history->jobs[breach.job], at_ms),
                       "failed-stage-paused");
@@ -321,7 +321,7 @@ static bool step_judge(const struct verdict *verdict, const struct step *step)
     for (const struct probe *probe = history->probes + probes_search(history, step->entry->at_ms);
          probe < history->probes + history->probe_count && probe->at_ms < news_ms; probe++) {
         const struct finding *left = probe_find_problem(probe, step->finding->name);
-        if (left == NULL) {
+        if (left == nullptr) {
             return true;
         }
         if (spans_contain(pending, probe->at_ms)) {
@@ -336,7 +336,7 @@ static bool step_judge(const struct verdict *verdict, const struct step *step)
             continue;
         }
         const struct span period = {step->entry->at_ms, probe->at_ms};
-        if (job != NONE && (job_find_spec(&history->jobs[job], period.from_ms, period.to_ms) == NULL ||
+        if (job != NONE && (job_find_spec(&history->jobs[job], period.from_ms, period.to_ms) == nullptr ||
                             job_is_crowded_out(history, job, period))) {
             return false; /* Excuse: unsettled-step. */
         }
@@ -361,8 +361,8 @@ static void advice_judge_action(const struct verdict *verdict, const struct jour
     const struct action *action = entry->action;
     size_t next = probes_search(history, action->began_ms + 1);
     const struct finding *finding =
-        next > 0 ? probe_find_problem(&history->probes[next - 1], action->advised_for) : NULL;
-    if (finding == NULL || next == history->probe_count || strcmp(finding->next, action->line) != 0) {
+        next > 0 ? probe_find_problem(&history->probes[next - 1], action->advised_for) : nullptr;
+    if (finding == nullptr || next == history->probe_count || strcmp(finding->next, action->line) != 0) {
         return;
     }
     const struct step step = {entry, finding, history->probes[next - 1].at_ms};
@@ -371,7 +371,7 @@ static void advice_judge_action(const struct verdict *verdict, const struct jour
     bool is_judged = false;
     if (action->exit_code == 0 || !is_change) {
         is_judged = step_judge(verdict, &step);
-    } else if (left != NULL && strcmp(left->next, finding->next) == 0) {
+    } else if (left != nullptr && strcmp(left->next, finding->next) == 0) {
         struct breach breach = breach_make_for_step(history, "5.advice-fails", &step, entry->at_ms);
         verdict_report(verdict, &breach, "\"%s\" exits with %d: %s", action->line, action->exit_code, action->output);
         is_judged = true;
@@ -390,14 +390,14 @@ static void resume_judge_warning(const struct verdict *verdict, const struct jou
     for (size_t i = 0; i < job->grant_count; i++) {
         const struct grant *grant = job->grants[i];
         const struct run *run = grant->run;
-        if (grant->spec == NULL || run->granted_ms > action->began_ms || run->lock_end != LOCK_EXPIRED ||
+        if (grant->spec == nullptr || run->granted_ms > action->began_ms || run->lock_end != LOCK_EXPIRED ||
             run->unlocked_ms < entry->at_ms + EDGE_MS || !action_covers_host(history, action, grant->host)) {
             continue;
         }
         const char *host = verdict_name_host(verdict, grant->host);
         if (spans_contain(history->hosts[grant->host].away.surely, action->began_ms) &&
             spans_contain(job->members[grant->host].failed.surely, run->unlocked_ms + 1) &&
-            !(text_has_name(action->output, host) && strstr(action->output, "lock") != NULL)) {
+            !(text_has_name(action->output, host) && strstr(action->output, "lock") != nullptr)) {
             struct breach breach = breach_make_for_grant("5.coming-halt-not-named", grant, run->granted_ms);
             breach.at_ms = run->unlocked_ms;
             verdict_report(verdict, &breach, "\"%s\" did not say that the lock of %s would halt the job later.",
@@ -414,7 +414,7 @@ static void calm_judge_finding(const struct verdict *verdict, const struct findi
 {
     const struct history *history = verdict->history;
     for (size_t i = probes_search(history, from_ms); i < history->probe_count; i++) {
-        if (probe_find_problem(&history->probes[i], finding->name) == NULL) {
+        if (probe_find_problem(&history->probes[i], finding->name) == nullptr) {
             return;
         }
     }
@@ -426,7 +426,7 @@ static void calm_judge_finding(const struct verdict *verdict, const struct findi
     if (breach.job != NONE && job_is_crowded_out(history, breach.job, (struct span){from_ms, breach.at_ms})) {
         return;
     }
-    bool only_reads = strstr(finding->next, "baton trigger") == NULL && strstr(finding->next, "baton resume") == NULL;
+    bool only_reads = strstr(finding->next, "baton trigger") == nullptr && strstr(finding->next, "baton resume") == nullptr;
     if (finding_awaits_job(history, finding, &history->probes[history->probe_count - 1]) ||
         (breach.job != NONE && finding->next[0] != '\0' && only_reads &&
          finding_awaits_host(history, finding, breach.at_ms))) {
@@ -459,7 +459,7 @@ void advice_judge(const struct verdict *verdict, struct judge_counts *counts)
         if (entry->kind == ENTRY_ACTION && entry->action->is_advice) {
             advice_judge_action(verdict, entry, counts);
         }
-        if (entry_find_action(entry, VERB_RESUME_HALT) != NULL) {
+        if (entry_find_action(entry, VERB_RESUME_HALT) != nullptr) {
             resume_judge_warning(verdict, entry);
         }
     }

@@ -14,10 +14,10 @@ struct arena_block {
 void *arena_allocate(struct arena *arena, size_t count, size_t size)
 {
     size_t units = (count * size + sizeof(max_align_t) - 1) / sizeof(max_align_t);
-    if (arena->blocks == NULL || arena->blocks->free_units < units) {
+    if (arena->blocks == nullptr || arena->blocks->free_units < units) {
         size_t capacity = units > BLOCK_UNITS ? units : BLOCK_UNITS;
         struct arena_block *block = calloc(1, sizeof *block + capacity * sizeof(max_align_t));
-        if (block == NULL) {
+        if (block == nullptr) {
             abort();
         }
         block->next = arena->blocks;
@@ -43,7 +43,7 @@ void *arena_grow(struct arena *arena, void *items, size_t count, size_t size)
 
 void arena_free(struct arena *arena)
 {
-    while (arena->blocks != NULL) {
+    while (arena->blocks != nullptr) {
         struct arena_block *block = arena->blocks;
         arena->blocks = block->next;
         free(block);

@@ -58,7 +58,7 @@ unsigned grant_find_causes(const struct grant *grant)
         (run->lock_end == LOCK_RELEASED && run->recorded_success_ms == NEVER && run->command_end != COMMAND_FAILED)) {
         causes |= CAUSE_BIT(CAUSE_HOLDER_LOST);
     }
-    if (run->command_end == COMMAND_SUCCEEDED && grant->spec != NULL &&
+    if (run->command_end == COMMAND_SUCCEEDED && grant->spec != nullptr &&
         (grant->spec->has_verify || grant->spec->has_reboot_if) && run->recorded_success_ms > run->unlocked_ms) {
         causes |= CAUSE_BIT(CAUSE_UNVERIFIED) | CAUSE_BIT(CAUSE_INTERRUPTED);
     }
@@ -182,11 +182,11 @@ struct fact grant_find_overrun(const struct history *history, const struct job *
 {
     const struct grant *grant = job->grants[index];
     const struct run *run = grant->run;
-    const struct job_spec *spec = grant->spec != NULL ? job_find_spec(job, run->granted_ms, run->granted_ms) : NULL;
-    int64_t limit_ms = 2 * (spec != NULL ? spec->estimate_ms : 0) + MINUTE_MS;
+    const struct job_spec *spec = grant->spec != nullptr ? job_find_spec(job, run->granted_ms, run->granted_ms) : nullptr;
+    int64_t limit_ms = 2 * (spec != nullptr ? spec->estimate_ms : 0) + MINUTE_MS;
     struct fact overrun = {.possibly =
                                spans_make(history->arena, run->granted_ms + limit_ms - EDGE_MS, run->unlocked_ms)};
-    if (spec == NULL || overrun.possibly.count == 0) {
+    if (spec == nullptr || overrun.possibly.count == 0) {
         return overrun;
     }
     limit_ms = spec->estimate_ms > 0 ? limit_ms : grant_find_longest_limit(job, index);

@@ -23,7 +23,7 @@ static struct spans parents_find_lasting_success(const struct history *history, 
     struct spans success = parents_find_success(history, child);
     for (int i = 0; i < child->spec->parent_count; i++) {
         const struct firing *firing = parent_find_firing(history, child->spec->parents[i], child);
-        for (int turn = 0; firing != NULL && turn < MACHINES_MAX; turn++) {
+        for (int turn = 0; firing != nullptr && turn < MACHINES_MAX; turn++) {
             success = spans_subtract(history->arena, success, turn_find_reopened(history, firing, turn));
         }
     }

@@ -117,7 +117,7 @@ static bool job_may_have_fired(const struct history *history, int index, int64_t
     }
     for (size_t i = 0; i < journal->entry_count; i++) {
         const struct action *trigger = entry_find_action(&journal->entries[i], VERB_TRIGGER);
-        if (trigger != NULL && trigger->job == index && trigger->began_ms <= until_ms) {
+        if (trigger != nullptr && trigger->job == index && trigger->began_ms <= until_ms) {
             return true;
         }
     }
@@ -149,7 +149,7 @@ static struct evidence job_find_evidence(const struct history *history, int inde
             evidence_add(history->arena, &evidence, CAUSE_BIT(CAUSE_OVERRUN), overrun.items[0].from_ms,
                          overrun.items[0].to_ms);
         }
-        if (job->grants[i]->firing != NULL) {
+        if (job->grants[i]->firing != nullptr) {
             evidence_add_late_start(history, &evidence, job->grants[i]);
         } else if (run->recorded_success_ms > run->unlocked_ms) {
             evidence_add_unknown(history, &evidence, job, (struct span){run->granted_ms, run->unlocked_ms}, CAUSES_ALL);
@@ -194,7 +194,7 @@ static bool finding_repeats_success(const struct finding *finding, const struct 
             return false;
         }
     }
-    return has_success && strstr(finding->next, "baton trigger") != NULL;
+    return has_success && strstr(finding->next, "baton trigger") != nullptr;
 }
 
 static void job_report_false_cause(const struct verdict *verdict, int index, const struct probe *probe)

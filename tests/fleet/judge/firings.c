@@ -124,7 +124,7 @@ static void job_add_planned(struct history *history, int job, const struct versi
 static void job_add_trigger(struct history *history, const struct action *action)
 {
     const struct job_spec *spec = job_find_spec(&history->jobs[action->job], action->began_ms, action->began_ms);
-    if (spec != NULL && action->trigger != 0) {
+    if (spec != nullptr && action->trigger != 0) {
         int target = action->machine == NONE ? NONE : history->machines[action->machine].host;
         job_add_firing(history, (struct firing){.job = action->job,
                                                 .spec = spec,
@@ -157,13 +157,13 @@ static struct firing *grant_find_firing(const struct job *job, const struct gran
             return firing;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void firing_add_grant(struct firing *firing, struct grant *grant)
 {
     const struct run *run = grant->run;
-    if (firing->spec->is_rolling && grant->spec == NULL) {
+    if (firing->spec->is_rolling && grant->spec == nullptr) {
         return; /* a one-off run is not the turn of any host */
     }
     grant->firing = firing;
@@ -190,10 +190,10 @@ static const struct firing *firing_find_continued(const struct job *job, const s
         const struct firing *round = &job->firings[i];
         if (round->target == NONE && !round->is_for_remaining) {
             bool is_plain = round->rerun_ms == 0 && round->due_ms + EDGE_MS < firing->due_ms;
-            return is_plain && round->settled_until_ms > firing->due_ms ? round : NULL;
+            return is_plain && round->settled_until_ms > firing->due_ms ? round : nullptr;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Limits the turns of a `trigger --remaining` to the hosts that have not succeeded in the newest round. A host that may
@@ -201,18 +201,18 @@ static const struct firing *firing_find_continued(const struct job *job, const s
 static void firing_keep_remaining(const struct job *job, struct firing *firing)
 {
     const struct firing *round = firing_find_continued(job, firing);
-    firing->began_ms = round != NULL ? round->due_ms : 0;
+    firing->began_ms = round != nullptr ? round->due_ms : 0;
     for (int i = 0; i < MACHINES_MAX; i++) {
         struct turn *turn = &firing->turns[i];
-        turn->is_owed &= round != NULL;
-        for (const struct firing *other = round; round != NULL && other < firing; other++) {
+        turn->is_owed &= round != nullptr;
+        for (const struct firing *other = round; round != nullptr && other < firing; other++) {
             const struct turn *earlier = &other->turns[i];
             bool is_over =
                 earlier->unlocked_ms + EDGE_MS < firing->due_ms &&
                 (earlier->attempts >= other->spec->attempts || other->closes_ms + NOTICE_MS < firing->due_ms);
             turn->is_owed &= !earlier->is_possible || (is_over && earlier->recorded_ms > firing->due_ms + EDGE_MS);
         }
-        turn->is_possible &= round == NULL || turn->attempts > 0 || round->turns[i].recorded_ms >= firing->due_ms;
+        turn->is_possible &= round == nullptr || turn->attempts > 0 || round->turns[i].recorded_ms >= firing->due_ms;
     }
 }
 
@@ -235,7 +235,7 @@ void firings_derive(struct history *history)
 {
     const struct journal *journal = history->journal;
     for (size_t i = 0; i < journal->entry_count; i++) {
-        if (entry_find_action(&journal->entries[i], VERB_TRIGGER) != NULL) {
+        if (entry_find_action(&journal->entries[i], VERB_TRIGGER) != nullptr) {
             job_add_trigger(history, journal->entries[i].action);
         }
     }
@@ -250,7 +250,7 @@ void firings_derive(struct history *history)
     }
     for (size_t i = 0; i < journal->run_count; i++) {
         struct firing *firing = grant_find_firing(&history->jobs[journal->runs[i].job], &history->grants[i]);
-        if (firing != NULL) {
+        if (firing != nullptr) {
             firing_add_grant(firing, &history->grants[i]);
         }
     }
@@ -262,7 +262,7 @@ void firings_derive(struct history *history)
         }
     }
     for (size_t i = 0; i < journal->entry_count; i++) {
-        if (entry_find_action(&journal->entries[i], VERB_STOP) != NULL) {
+        if (entry_find_action(&journal->entries[i], VERB_STOP) != nullptr) {
             job_apply_stop(history, &journal->entries[i]);
         }
     }

@@ -13,18 +13,18 @@ const struct journal_entry *run_find_trigger(const struct journal *journal, cons
 {
     for (size_t i = journal->entry_count; run->firing.trigger != 0 && i-- > 0;) {
         const struct action *action = entry_find_action(&journal->entries[i], VERB_TRIGGER);
-        if (action != NULL && action->job == run->job && action->trigger == run->firing.trigger &&
+        if (action != nullptr && action->job == run->job && action->trigger == run->firing.trigger &&
             action->began_ms <= run->granted_ms) {
             return &journal->entries[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 int64_t run_find_due(const struct journal *journal, const struct run *run)
 {
     const struct journal_entry *trigger = run_find_trigger(journal, run);
-    if (trigger != NULL) {
+    if (trigger != nullptr) {
         return trigger->at_ms;
     }
     return run->firing.planned_ms != 0 ? run->firing.planned_ms : NEVER;
@@ -62,7 +62,7 @@ static int64_t grant_find_success(const struct grant *grant)
 {
     const struct run *run = grant->run;
     int64_t ready_ms = run->needs_reboot ? grant->booted_ms : run->ended_ms;
-    if (run->command_end != COMMAND_SUCCEEDED || grant->spec == NULL || !grant->spec->has_verify) {
+    if (run->command_end != COMMAND_SUCCEEDED || grant->spec == nullptr || !grant->spec->has_verify) {
         return run->command_end == COMMAND_SUCCEEDED ? ready_ms : NEVER;
     }
     return run->verified_ms >= ready_ms ? run->verified_ms : NEVER;
@@ -78,7 +78,7 @@ static int64_t grant_find_running_end(const struct history *history, const struc
         return end_ms;
     }
     end_ms = time_max(end_ms, time_min(grant->succeeded_ms, run->unlocked_ms));
-    if (run->rebooted_ms != NEVER && grant->spec != NULL) {
+    if (run->rebooted_ms != NEVER && grant->spec != nullptr) {
         int64_t late_ms = run->rebooted_ms + grant->spec->verify_timeout_ms - NOTICE_MS;
         end_ms = time_max(end_ms, time_min(time_min(grant->booted_ms, late_ms), run->revoked_ms));
     }
@@ -119,7 +119,7 @@ static void reboots_derive(struct history *history)
             struct span span = {run->reboot_granted_ms, time_min(grant->running_until_ms, run->revoked_ms)};
             host_add_reboot(history, grant->host, run->job, span, run->unlocked_ms);
         }
-        if (run->rebooted_ms != NEVER && grant->spec != NULL) {
+        if (run->rebooted_ms != NEVER && grant->spec != nullptr) {
             int64_t until_ms =
                 time_min(time_add(grant->booted_ms, AGENT_START_MS), time_min(run->unlocked_ms, run->revoked_ms));
             until_ms = time_min(until_ms, run->rebooted_ms + grant->spec->verify_timeout_ms);
@@ -140,7 +140,7 @@ static void reboots_derive(struct history *history)
 static const struct job_spec *run_find_spec(const struct history *history, const struct run *run)
 {
     if (run->is_one_off || run->machine == NONE) {
-        return NULL;
+        return nullptr;
     }
     const struct machine *machine = &history->machines[run->machine];
     for (size_t i = machine->load_count; i-- > 0;) {
@@ -149,13 +149,13 @@ static const struct job_spec *run_find_spec(const struct history *history, const
             return &load->file->jobs[run->job];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static bool grant_is_live(const struct grant *grant, int64_t at_ms)
 {
     int64_t end_ms = time_max(grant->running_until_ms, grant->run->unlocked_ms);
-    return time_add(end_ms, grant->spec != NULL ? grant->spec->pause_ms : 0) > at_ms;
+    return time_add(end_ms, grant->spec != nullptr ? grant->spec->pause_ms : 0) > at_ms;
 }
 
 void grants_derive(struct history *history)

@@ -28,7 +28,7 @@ static bool probe_has_keyword(const struct verdict *verdict, const struct probe 
     for (size_t i = 0; i < probe->status->finding_count; i++) {
         const struct finding *finding = &probe->status->findings[i];
         const char *host = verdict_name_host(verdict, problem->machine);
-        if (strstr(finding->cause, problem->keyword) != NULL &&
+        if (strstr(finding->cause, problem->keyword) != nullptr &&
             (problem->machine == NONE || text_has_name(finding->name, host) || text_has_name(finding->cause, host))) {
             return true;
         }
@@ -40,7 +40,7 @@ static bool probe_has_keyword(const struct verdict *verdict, const struct probe 
 static const char *probe_find_rule(const struct verdict *verdict, const struct probe *probe,
                                    const struct problem *problem)
 {
-    const struct finding *finding = problem->job != NONE ? probe->jobs[problem->job] : NULL;
+    const struct finding *finding = problem->job != NONE ? probe->jobs[problem->job] : nullptr;
     if (problem->job != NONE ? !finding_is_problem(finding) : !probe_has_keyword(verdict, probe, problem)) {
         return "5.problem-not-shown";
     }
@@ -51,8 +51,8 @@ static const char *probe_find_rule(const struct verdict *verdict, const struct p
         return "5.wrong-exit-code";
     }
     bool is_named =
-        finding == NULL || (CAUSE_BIT(cause_parse(finding->code)) & (problem->causes | CAUSES_PRESENT)) != 0;
-    return is_named ? NULL : "5.cause-not-named";
+        finding == nullptr || (CAUSE_BIT(cause_parse(finding->code)) & (problem->causes | CAUSES_PRESENT)) != 0;
+    return is_named ? nullptr : "5.cause-not-named";
 }
 
 static void breach_tag_problem_firing(struct breach *breach, const struct history *history, const struct firing *firing)
@@ -76,11 +76,11 @@ static void problem_report(const struct verdict *verdict, const struct problem *
     struct breach breach = {.rule = rule,
                             .job = problem->job,
                             .machine = problem->machine,
-                            .from_ms = problem->firing != NULL ? problem->firing->due_ms : since_ms - NOTICE_MS,
+                            .from_ms = problem->firing != nullptr ? problem->firing->due_ms : since_ms - NOTICE_MS,
                             .at_ms = probe->at_ms};
-    const struct finding *finding = problem->job != NONE ? probe->jobs[problem->job] : NULL;
+    const struct finding *finding = problem->job != NONE ? probe->jobs[problem->job] : nullptr;
     breach_tag(&breach, problem->kind);
-    if (problem->firing != NULL) {
+    if (problem->firing != nullptr) {
         breach_tag_problem_firing(&breach, history, problem->firing);
     }
     if (problem->job != NONE) {
@@ -93,7 +93,7 @@ static void problem_report(const struct verdict *verdict, const struct problem *
     verdict_report(verdict, &breach, "%s has had the problem \"%s\" on %s since %s. Status exits with %d, and says: %s",
                    problem->job != NONE ? verdict_name_job(verdict, problem->job) : "The fleet", problem->kind,
                    verdict_name_host(verdict, problem->machine), journal_format_time(since_ms, since),
-                   probe->status->exit_code, finding != NULL ? finding->cause : "");
+                   probe->status->exit_code, finding != nullptr ? finding->cause : "");
 }
 
 /* Excuse: just-after-outage. */
@@ -106,7 +106,7 @@ static void problem_judge(const struct verdict *verdict, const struct problem *p
         for (size_t k = probes_search(history, span.from_ms + GRACE_MS); k < end; k++) {
             const struct probe *probe = &history->probes[k];
             const char *rule = probe_find_rule(verdict, probe, problem);
-            if (rule != NULL && spans_cover(history->service, probe->at_ms - GRACE_MS, probe->at_ms)) {
+            if (rule != nullptr && spans_cover(history->service, probe->at_ms - GRACE_MS, probe->at_ms)) {
                 problem_report(verdict, problem, probe, rule, span.from_ms);
                 break;
             }

@@ -22,7 +22,7 @@ static struct spans member_find_resumes(const struct history *history, int job, 
     for (size_t i = 0; i < history->journal->entry_count; i++) {
         const struct journal_entry *entry = &history->journal->entries[i];
         const struct action *action = entry_find_action(entry, VERB_RESUME_HALT);
-        if (action != NULL && action->job == job && action_covers_host(history, action, host)) {
+        if (action != nullptr && action->job == job && action_covers_host(history, action, host)) {
             spans_add(history->arena, &resumes, action->began_ms, entry->at_ms + 1);
         }
     }
@@ -60,7 +60,7 @@ static bool grant_is_waived(const struct history *history, const struct grant *g
     for (size_t i = 0; i < history->journal->entry_count; i++) {
         const struct journal_entry *entry = &history->journal->entries[i];
         const struct action *action = entry_find_action(entry, VERB_RESUME_HALT);
-        if (action != NULL && action->is_without && action->job == run->job &&
+        if (action != nullptr && action->is_without && action->job == run->job &&
             action_covers_host(history, action, grant->host) && action->began_ms + tolerance_ms > run->granted_ms &&
             entry->at_ms - tolerance_ms < run->unlocked_ms) {
             return true;

@@ -22,7 +22,7 @@ static struct spans locks_find_full(struct arena *arena, const struct locks *loc
 
 static int64_t grant_find_pause(const struct grant *grant)
 {
-    return grant->spec != NULL && run_is_attempt(grant->run) ? grant->spec->pause_ms : 0;
+    return grant->spec != nullptr && run_is_attempt(grant->run) ? grant->spec->pause_ms : 0;
 }
 
 static struct spans job_find_own_runs(struct arena *arena, const struct job *job, const struct job_spec *spec, int host)
@@ -30,7 +30,7 @@ static struct spans job_find_own_runs(struct arena *arena, const struct job *job
     struct locks locks = {0};
     for (size_t i = 0; i < job->grant_count; i++) {
         const struct grant *grant = job->grants[i];
-        bool is_overlappable = spec->allows_overlap && grant->spec != NULL && grant->spec->allows_overlap;
+        bool is_overlappable = spec->allows_overlap && grant->spec != nullptr && grant->spec->allows_overlap;
         if (!is_overlappable && (!spec->is_rolling || grant->host == host)) {
             locks_add(arena, &locks, grant, 0);
         }
@@ -107,7 +107,7 @@ static struct spans group_find_full(const struct history *history, int group)
     int64_t pause_ms = group_find_pause(history, group);
     for (size_t i = 0; i < history->journal->run_count && group != 0; i++) {
         const struct grant *grant = &history->grants[i];
-        if (grant->spec == NULL || job_has_group(&history->jobs[grant->run->job], group)) {
+        if (grant->spec == nullptr || job_has_group(&history->jobs[grant->run->job], group)) {
             locks_add(history->arena, &locks, grant, run_is_attempt(grant->run) ? pause_ms : 0);
         }
     }
@@ -121,7 +121,7 @@ static struct spans machine_find_full(const struct history *history, int index)
     struct locks locks = {0};
     for (size_t i = 0; i < history->journal->run_count; i++) {
         const struct grant *grant = &history->grants[i];
-        if (grant->host == machine->host && grant->spec != NULL && grant->spec->has_limit) {
+        if (grant->host == machine->host && grant->spec != nullptr && grant->spec->has_limit) {
             locks_add(arena, &locks, grant, 0);
         }
     }
@@ -157,11 +157,11 @@ static struct spans job_find_min_holds(const struct history *history, int index,
     for (const struct journal_entry *entry = journal->entries; entry < journal->entries + journal->entry_count;
          entry++) {
         const struct action *policy = entry_find_action(entry, VERB_SET_POLICY);
-        if ((policy == NULL && entry_find_action(entry, VERB_RM_POLICY) == NULL) || entry->action->job != index) {
+        if ((policy == nullptr && entry_find_action(entry, VERB_RM_POLICY) == nullptr) || entry->action->job != index) {
             continue;
         }
         spans_truncate(&holds, entry->at_ms + EDGE_MS);
-        for (size_t i = 0; policy != NULL && i < job->grant_count; i++) {
+        for (size_t i = 0; policy != nullptr && i < job->grant_count; i++) {
             const struct run *run = job->grants[i]->run;
             if (run_is_attempt(run) && (!spec->is_rolling || job->grants[i]->host == host)) {
                 spans_add(arena, &holds, time_max(run->granted_ms, policy->began_ms),

@@ -6,7 +6,7 @@
 const struct action *entry_find_action(const struct journal_entry *entry, enum verb verb)
 {
     bool is_match = entry->kind == ENTRY_ACTION && entry->action->verb == verb && entry->action->exit_code == 0;
-    return is_match ? entry->action : NULL;
+    return is_match ? entry->action : nullptr;
 }
 
 bool action_covers_host(const struct history *history, const struct action *action, int host)
@@ -47,7 +47,7 @@ const struct job_file *machine_find_file(const struct machine *machine, int64_t 
             return machine->loads[i].file;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool machine_is_indispensable(const struct journal *journal, int machine)
@@ -114,19 +114,19 @@ static void machine_end_agent(struct machine *machine, int64_t at_ms)
 /* Excuse: wrong-clock. */
 static void machine_derive_clock(struct history *history, int index)
 {
-    const struct journal_entry *wrong = NULL;
+    const struct journal_entry *wrong = nullptr;
     for (size_t i = 0; i < history->journal->entry_count; i++) {
         const struct journal_entry *entry = &history->journal->entries[i];
         if (entry->kind != ENTRY_CLOCK || entry->machine != index) {
             continue;
         }
-        if (wrong != NULL) {
+        if (wrong != nullptr) {
             spans_add(history->arena, &history->machines[index].mistimed, wrong->at_ms,
                       entry->at_ms + time_max(wrong->ahead_ms, 0) + NOTICE_MS);
         }
-        wrong = entry->ahead_ms != 0 ? entry : NULL;
+        wrong = entry->ahead_ms != 0 ? entry : nullptr;
     }
-    if (wrong != NULL) {
+    if (wrong != nullptr) {
         spans_add(history->arena, &history->machines[index].mistimed, wrong->at_ms, NEVER);
     }
 }
@@ -242,7 +242,7 @@ static void host_derive_forgetting(struct history *history, int index)
     for (size_t i = 0; i < gaps.count; i++) {
         struct span gap = gaps.items[i];
         const struct job_file *file = machine_find_file(&history->machines[index], gap.from_ms);
-        if (file != NULL) {
+        if (file != nullptr) {
             int64_t after_ms = file->forget_after_ms > 0 ? file->forget_after_ms : 7 * DAY_MS;
             int64_t latest_ms = spans_advance(history->service, gap.from_ms, after_ms + GRACE_MS);
             spans_add(arena, &host->forgotten.possibly, gap.from_ms + after_ms - GRACE_MS, gap.to_ms);
@@ -255,12 +255,12 @@ static void host_apply_action(struct history *history, const struct journal_entr
 {
     struct arena *arena = history->arena;
     struct host *host = &history->hosts[history->machines[entry->action->machine].host];
-    if (entry_find_action(entry, VERB_DRAIN) != NULL ||
-        (entry_find_action(entry, VERB_RESUME_HALT) != NULL && entry->action->is_without)) {
+    if (entry_find_action(entry, VERB_DRAIN) != nullptr ||
+        (entry_find_action(entry, VERB_RESUME_HALT) != nullptr && entry->action->is_without)) {
         fact_begin(history, &host->drained, entry);
-    } else if (entry_find_action(entry, VERB_UNDRAIN) != NULL) {
+    } else if (entry_find_action(entry, VERB_UNDRAIN) != nullptr) {
         fact_end(&host->drained, entry);
-    } else if (entry_find_action(entry, VERB_HOST_RM) != NULL) {
+    } else if (entry_find_action(entry, VERB_HOST_RM) != nullptr) {
         int64_t back_ms = spans_find_next(host->connected, entry->at_ms);
         fact_end(&host->drained, entry);
         spans_add(arena, &host->forgotten.possibly, entry->action->began_ms - EDGE_MS, back_ms);

@@ -12,7 +12,7 @@ static const struct grant *firing_find_holder(const struct history *history, con
             return other;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Returns the turn's first success in a later firing that is a trigger, or with `is_triggered` false, a planned one. A
@@ -77,7 +77,7 @@ static void grant_judge_parent(const struct verdict *verdict, const struct grant
     const struct run *run = child->run;
     const struct grant *holder = firing_find_holder(history, parent, child);
     int turn = firing_find_unfinished(history, parent, run->granted_ms);
-    if (holder != NULL) {
+    if (holder != nullptr) {
         struct breach breach = breach_make_for_child("3.parent-still-running", child, parent);
         bool is_drained =
             holder->host != NONE && spans_contain(history->hosts[holder->host].drained.possibly, run->granted_ms);
@@ -112,7 +112,7 @@ void in_order_judge(const struct verdict *verdict)
     for (size_t i = 0; i < history->journal->run_count; i++) {
         const struct grant *grant = &history->grants[i];
         const struct run *run = grant->run;
-        if (grant->firing == NULL || grant->spec == NULL || run->started_ms == NEVER ||
+        if (grant->firing == nullptr || grant->spec == nullptr || run->started_ms == NEVER ||
             run->granted_ms >= grant->firing->settled_until_ms) {
             continue;
         }
@@ -123,7 +123,7 @@ void in_order_judge(const struct verdict *verdict)
         }
         for (int k = 0; k < grant->spec->parent_count; k++) {
             const struct firing *parent = parent_find_firing(history, grant->spec->parents[k], grant->firing);
-            if (parent != NULL && run->granted_ms < parent->settled_until_ms) {
+            if (parent != nullptr && run->granted_ms < parent->settled_until_ms) {
                 grant_judge_parent(verdict, grant, parent);
             }
         }

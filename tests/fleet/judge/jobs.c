@@ -67,7 +67,7 @@ const struct job_spec *job_find_spec(const struct job *job, int64_t from_ms, int
             return job->versions[i].spec;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 bool job_has_group(const struct job *job, int group)
@@ -245,14 +245,14 @@ static void job_apply_action(struct history *history, const struct journal_entry
     const struct action *action = entry->action;
     struct job *job = &history->jobs[action->job];
     struct fact *paused = action_find_paused(history, action);
-    if (entry_find_action(entry, VERB_PAUSE) != NULL) {
+    if (entry_find_action(entry, VERB_PAUSE) != nullptr) {
         fact_begin(history, paused, entry);
-    } else if (entry_find_action(entry, VERB_ACK) != NULL) {
+    } else if (entry_find_action(entry, VERB_ACK) != nullptr) {
         fact_begin(history, &job->acknowledged, entry);
     } else if (action->verb == VERB_UNACK) {
         /* The exit code is ignored, because unack fails if the acknowledgement has already ended. */
         fact_end(&job->acknowledged, entry);
-    } else if (entry_find_action(entry, VERB_RESUME) != NULL) {
+    } else if (entry_find_action(entry, VERB_RESUME) != nullptr) {
         fact_end(paused, entry);
         for (int host = 0; action->machine == NONE && host < MACHINES_MAX; host++) {
             fact_end(&job->members[host].paused, entry);
@@ -303,16 +303,16 @@ static void jobs_derive_pauses(struct history *history)
     struct fact frozen = {0};
     for (size_t i = 0; i < journal->entry_count; i++) {
         const struct journal_entry *entry = &journal->entries[i];
-        if (entry_find_action(entry, VERB_FREEZE) != NULL) {
+        if (entry_find_action(entry, VERB_FREEZE) != nullptr) {
             fact_begin(history, &frozen, entry);
-        } else if (entry_find_action(entry, VERB_UNFREEZE) != NULL) {
+        } else if (entry_find_action(entry, VERB_UNFREEZE) != nullptr) {
             fact_end(&frozen, entry);
         } else if (entry->kind == ENTRY_ACTION && entry->action->job != NONE) {
             job_apply_action(history, entry);
         }
     }
     for (size_t i = 0; i < journal->entry_count; i++) {
-        if (entry_find_action(&journal->entries[i], VERB_PLAN_PAUSE) != NULL) {
+        if (entry_find_action(&journal->entries[i], VERB_PLAN_PAUSE) != nullptr) {
             job_add_planned_pause(history, &journal->entries[i]);
         }
     }

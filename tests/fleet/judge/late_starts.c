@@ -140,11 +140,11 @@ void late_starts_judge(const struct verdict *verdict)
 {
     const struct history *history = verdict->history;
     for (const struct grant *grant = history->grants; grant < history->grants + history->journal->run_count; grant++) {
-        if (grant->spec == NULL || grant->run->started_ms == NEVER) {
+        if (grant->spec == nullptr || grant->run->started_ms == NEVER) {
             continue;
         }
         grant_judge_window(verdict, grant);
-        if (grant->firing != NULL && grant->run->granted_ms < grant->firing->settled_until_ms) {
+        if (grant->firing != nullptr && grant->run->granted_ms < grant->firing->settled_until_ms) {
             grant_judge_skipped_round(verdict, grant);
             grant_judge_skipped_firing(verdict, grant);
             grant_judge_restart(verdict, grant);

@@ -8,7 +8,7 @@
 static bool grant_precedes_stop(const struct grant *grant, int64_t at_ms)
 {
     const struct firing *firing = grant->firing;
-    if (firing == NULL) {
+    if (firing == nullptr) {
         return false;
     }
     const struct turn *turn = &firing->turns[firing_find_turn(firing, grant->host)];
@@ -99,13 +99,13 @@ static bool host_may_have_halted(const struct history *history, int host, int64_
 static bool miss_names_true_hosts(const struct history *history, const struct job *job, const struct finding *finding,
                                   int64_t at_ms)
 {
-    if (strstr(finding->cause, "firing on ") != NULL) {
+    if (strstr(finding->cause, "firing on ") != nullptr) {
         int host = cause_find_host_after(history, finding, "firing on ");
         if (host == NONE || !host_may_have_missed(job, host, at_ms)) {
             return false;
         }
     }
-    if (strstr(finding->cause, "was halted by ") != NULL) {
+    if (strstr(finding->cause, "was halted by ") != nullptr) {
         int host = cause_find_host_after(history, finding, "was halted by ");
         return host != NONE && host_may_have_halted(history, host, at_ms);
     }

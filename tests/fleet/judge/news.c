@@ -153,13 +153,13 @@ static struct problem_name change_name_problem(const struct change *change)
 {
     const char *slash = strchr(change->name, '/');
     struct problem_name name = {0};
-    if (slash == NULL && change_has_type(change, "cluster")) {
+    if (slash == nullptr && change_has_type(change, "cluster")) {
         name.code = change->name;
         return name;
     }
     (void)snprintf(name.owner, sizeof name.owner, "%.*s", (int)strcspn(change->name, "/"), change->name);
     if (!change_has_type(change, "job")) {
-        name.code = slash != NULL ? slash + 1 : "down";
+        name.code = slash != nullptr ? slash + 1 : "down";
     }
     return name;
 }
@@ -179,7 +179,7 @@ static bool probe_shows(const struct probe *probe, const char *type, const char 
     for (size_t i = 0; i < probe->status->finding_count; i++) {
         const struct finding *finding = &probe->status->findings[i];
         if (finding_is_of_owner(finding, type, owner) &&
-            (code == NULL || strcmp(finding_name_code(finding), code) == 0)) {
+            (code == nullptr || strcmp(finding_name_code(finding), code) == 0)) {
             return true;
         }
     }
@@ -196,7 +196,7 @@ static const char *probe_find_new_code(const struct probe *probe, const char *ty
             return finding_name_code(finding);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Whether the last message up to `at_ms` about this fault of the owner has announced it. */
@@ -208,7 +208,7 @@ static bool fault_is_announced(const struct history *history, const char *type, 
         for (size_t k = 0; entry->kind == ENTRY_MESSAGE && k < entry->message->change_count; k++) {
             const struct change *change = &entry->message->changes[k];
             struct problem_name other = change_name_problem(change);
-            if (change_has_type(change, type) && strcmp(other.owner, name.owner) == 0 && other.code != NULL &&
+            if (change_has_type(change, type) && strcmp(other.owner, name.owner) == 0 && other.code != nullptr &&
                 strcmp(other.code, name.code) == 0) {
                 is_announced = change_is_problem(change);
             }
@@ -223,7 +223,7 @@ static bool fault_is_announced(const struct history *history, const char *type, 
 static bool problem_is_shown_throughout(const struct history *history, const struct change *change, struct span span)
 {
     struct problem_name name = change_name_problem(change);
-    bool is_fault = name.code != NULL && strcmp(name.code, "down") != 0;
+    bool is_fault = name.code != nullptr && strcmp(name.code, "down") != 0;
     size_t first = probes_search(history, span.from_ms);
     size_t last = probes_search(history, span.to_ms);
     if (first == last || last == history->probe_count) {
@@ -237,8 +237,8 @@ static bool problem_is_shown_throughout(const struct history *history, const str
         }
         seen_ms = probe->at_ms;
         if (!probe_shows(probe, change->type, name.owner, name.code)) {
-            name.code = is_fault && i > first ? probe_find_new_code(probe, change->type, name.owner) : NULL;
-            if (name.code == NULL || fault_is_announced(history, change->type, name, span.from_ms)) {
+            name.code = is_fault && i > first ? probe_find_new_code(probe, change->type, name.owner) : nullptr;
+            if (name.code == nullptr || fault_is_announced(history, change->type, name, span.from_ms)) {
                 return false;
             }
         }
@@ -257,7 +257,7 @@ static bool job_was_green_between_probes(const struct history *history, int inde
         const struct run *run = grant->run;
         bool has_failed =
             run->unlocked_ms > at_ms && run->unlocked_ms <= next->at_ms && run->recorded_success_ms > run->unlocked_ms;
-        for (int host = 0; has_failed && grant->spec != NULL && grant->spec->is_rolling && host < MACHINES_MAX;
+        for (int host = 0; has_failed && grant->spec != nullptr && grant->spec->is_rolling && host < MACHINES_MAX;
              host++) {
             const struct spans drained = history->hosts[host].drained.surely;
             if (spans_contain(job->members[host].listed.surely, at_ms) && spans_contain(drained, at_ms) &&

@@ -87,7 +87,7 @@ static void grant_judge_retry(const struct verdict *verdict, const struct grant 
     const struct history *history = verdict->history;
     const struct firing *firing = grant->firing;
     const struct run *run = grant->run;
-    if (firing == NULL || !run_is_attempt(run) || run->unlocked_ms == NEVER ||
+    if (firing == nullptr || !run_is_attempt(run) || run->unlocked_ms == NEVER ||
         firing->closes_ms > time_min(firing->settled_until_ms, history->journal->end_ms)) {
         return;
     }
@@ -140,7 +140,7 @@ static void grant_judge_order(const struct verdict *verdict, const struct grant 
     const struct history *history = verdict->history;
     const struct firing *firing = grant->firing;
     int64_t at_ms = grant->run->granted_ms;
-    if (firing == NULL || !firing->spec->is_rolling || firing->turns[grant->host].granted_ms != at_ms ||
+    if (firing == nullptr || !firing->spec->is_rolling || firing->turns[grant->host].granted_ms != at_ms ||
         at_ms + EDGE_MS < firing->due_ms + firing->spec->jitter_ms ||
         spans_contain(member_find_retries(history, firing, grant->host).possibly, at_ms)) {
         return;
@@ -162,7 +162,7 @@ static void job_judge_order(const struct verdict *verdict, const struct job *job
     int64_t starts_ms[MACHINES_MAX] = {0};
     for (size_t i = 0; i < job->grant_count; i++) {
         const struct grant *grant = job->grants[i];
-        if (grant->spec != NULL && grant->spec->is_rolling && run_is_attempt(grant->run)) {
+        if (grant->spec != nullptr && grant->spec->is_rolling && run_is_attempt(grant->run)) {
             grant_judge_order(verdict, grant, starts_ms);
             starts_ms[grant->host] = grant->run->granted_ms;
         }
@@ -176,7 +176,7 @@ static void grant_judge_record(const struct verdict *verdict, const struct grant
 {
     const struct history *history = verdict->history;
     const struct run *run = grant->run;
-    if (grant->spec == NULL || grant->succeeded_ms == NEVER || run->recorded_success_ms != NEVER ||
+    if (grant->spec == nullptr || grant->succeeded_ms == NEVER || run->recorded_success_ms != NEVER ||
         run->revoked_ms != NEVER) {
         return;
     }
@@ -217,7 +217,7 @@ static void grant_judge_check(const struct verdict *verdict, const struct grant 
 {
     const struct history *history = verdict->history;
     const struct run *run = grant->run;
-    if (grant->spec == NULL || run->command_end != COMMAND_SUCCEEDED || run->recorded_success_ms != NEVER ||
+    if (grant->spec == nullptr || run->command_end != COMMAND_SUCCEEDED || run->recorded_success_ms != NEVER ||
         run->revoked_ms != NEVER || !(grant->spec->has_verify || run->needs_reboot)) {
         return;
     }
@@ -252,7 +252,7 @@ static void grant_judge_upgrade(const struct verdict *verdict, const struct gran
     const struct history *history = verdict->history;
     const struct run *run = grant->run;
     const struct job_spec *spec = job_find_spec(&history->jobs[run->job], run->granted_ms, run->ended_ms);
-    if (spec == NULL || run->is_one_off || !spec->has_reboot_if || spec->ttl_ms > 0 || spec->max_runtime_ms > 0 ||
+    if (spec == nullptr || run->is_one_off || !spec->has_reboot_if || spec->ttl_ms > 0 || spec->max_runtime_ms > 0 ||
         run->command_end != COMMAND_STOPPED || run->revoked_ms != NEVER ||
         run->ended_ms > run->granted_ms + spec->verify_timeout_ms - NOTICE_MS ||
         !spans_cover(history->machines[run->machine].active, run->granted_ms, run->ended_ms)) {
@@ -294,7 +294,7 @@ static void job_judge_recovery(const struct verdict *verdict, int index)
     const struct history *history = verdict->history;
     const struct job *job = &history->jobs[index];
     for (size_t i = 0; i < job->grant_count; i++) {
-        if (job->grants[i]->spec != NULL && job->grants[i]->run->started_ms != NEVER &&
+        if (job->grants[i]->spec != nullptr && job->grants[i]->run->started_ms != NEVER &&
             job->grants[i]->run->unlocked_ms > history->calm_ms) {
             return;
         }
@@ -310,7 +310,7 @@ static void job_judge_recovery(const struct verdict *verdict, int index)
                                 .from_ms = history->calm_ms,
                                 .at_ms = firing->closes_ms};
         const struct finding *last =
-            history->probe_count > 0 ? history->probes[history->probe_count - 1].jobs[index] : NULL;
+            history->probe_count > 0 ? history->probes[history->probe_count - 1].jobs[index] : nullptr;
         breach_tag_spec(&breach, firing->spec);
         breach_tag_finding(&breach, last);
         breach_tag_if(&breach, parents_were_paused(history, firing), "parent-paused");

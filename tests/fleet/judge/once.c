@@ -40,7 +40,7 @@ static struct breach breach_make_for_pair(const struct history *history, const c
     const struct job *job = &history->jobs[breach.job];
     breach_tag_end(&breach, earlier->run);
     breach_tag_if(&breach, earlier->run->token == grant->run->token, "same-token");
-    breach_tag_if(&breach, job_find_spec(job, breach.from_ms, breach.at_ms) == NULL, "edited");
+    breach_tag_if(&breach, job_find_spec(job, breach.from_ms, breach.at_ms) == nullptr, "edited");
     breach_tag_faults(&breach, history, earlier->run->machine);
     return breach;
 }
@@ -50,7 +50,7 @@ static void grant_judge_attempts(const struct verdict *verdict, const struct job
     const struct grant *grant = job->grants[index];
     const struct run *run = grant->run;
     const struct grant *first = grant;
-    const struct grant *recorded = NULL;
+    const struct grant *recorded = nullptr;
     int attempts = 1;
     for (size_t i = index; i-- > 0 && job->grants[i]->run->granted_ms >= run->firing.planned_ms - HOUR_MS;) {
         const struct run *other = job->grants[i]->run;
@@ -62,7 +62,7 @@ static void grant_judge_attempts(const struct verdict *verdict, const struct job
         }
     }
     int allowed = job_find_allowance(job, first->run->granted_ms, run->granted_ms).attempts;
-    if (recorded != NULL) {
+    if (recorded != nullptr) {
         struct breach breach = breach_make_for_pair(verdict->history, "1.attempt-after-success", recorded, grant);
         verdict_report(verdict, &breach, "%s started on %s for a firing whose success was recorded.",
                        verdict_name_job(verdict, run->job), verdict_name_host(verdict, run->machine));
@@ -94,7 +94,7 @@ static void grant_judge_overlap(const struct verdict *verdict, const struct gran
 static void grant_judge_remaining(const struct verdict *verdict, const struct job *job, const struct grant *grant)
 {
     const struct firing *firing = grant->firing;
-    if (firing == NULL || !firing->is_for_remaining || firing->began_ms == 0) {
+    if (firing == nullptr || !firing->is_for_remaining || firing->began_ms == 0) {
         return;
     }
     const struct firing *round = &job->firings[job_count_firings(job, firing->began_ms) - 1];

@@ -26,7 +26,7 @@ static void occupancy_judge(const struct verdict *verdict, const struct grant *g
     const struct job *job = &verdict->history->jobs[grant->run->job];
     int slots =
         is_group ? 1 : spec_count_slots(grant->spec, census_count(&job->most_undrained, grant->run->granted_ms));
-    if (occupancy->latest == NULL || __builtin_popcount(occupancy->running | occupancy->settling) < slots) {
+    if (occupancy->latest == nullptr || __builtin_popcount(occupancy->running | occupancy->settling) < slots) {
         return;
     }
     const struct run *other = occupancy->latest->run;
@@ -46,8 +46,8 @@ static void occupancy_judge(const struct verdict *verdict, const struct grant *g
 static bool grant_is_settled(const struct history *history, const struct grant *grant, int64_t until_ms)
 {
     const struct run *run = grant->run;
-    return grant->spec != NULL && run->started_ms != NEVER &&
-           job_find_spec(&history->jobs[run->job], run->granted_ms, until_ms) != NULL;
+    return grant->spec != nullptr && run->started_ms != NEVER &&
+           job_find_spec(&history->jobs[run->job], run->granted_ms, until_ms) != nullptr;
 }
 
 static void grant_judge_slots(const struct verdict *verdict, const struct grant *grant)
@@ -58,7 +58,7 @@ static void grant_judge_slots(const struct verdict *verdict, const struct grant 
     struct occupancy of_group = {0};
     for (const struct grant *other = &history->grants[grant->oldest_live]; other < grant; other++) {
         bool is_same_job = other->run->job == run->job;
-        bool is_same_group = grant->spec->group != 0 && other->spec != NULL && other->spec->group == grant->spec->group;
+        bool is_same_group = grant->spec->group != 0 && other->spec != nullptr && other->spec->group == grant->spec->group;
         if (!(is_same_job || is_same_group) || (is_same_job && other->host == grant->host) ||
             !grant_is_settled(history, other, run->granted_ms)) {
             continue;
@@ -78,7 +78,7 @@ static void grant_judge_slots(const struct verdict *verdict, const struct grant 
 static bool grant_shares_halt(const struct history *history, const struct grant *grant, int job)
 {
     const struct job_spec *spec = job_find_spec(&history->jobs[job], grant->run->granted_ms, grant->run->granted_ms);
-    return job == grant->run->job || (spec != NULL && spec->group != 0 && spec->group == grant->spec->group);
+    return job == grant->run->job || (spec != nullptr && spec->group != 0 && spec->group == grant->spec->group);
 }
 
 /* Excuse: failed-host-starts. */

@@ -15,9 +15,9 @@ const struct firing *parent_find_firing(const struct history *history, int paren
         }
         bool is_close = is_triggered && firing->id.trigger == 0 && firing->due_ms > instant_ms - EDGE_MS;
         bool is_in_doubt = is_close || firing->rerun_ms != 0 || firing->settled_until_ms <= instant_ms;
-        return is_in_doubt ? NULL : firing;
+        return is_in_doubt ? nullptr : firing;
     }
-    return NULL;
+    return nullptr;
 }
 
 /* A rolling parent has succeeded when all its hosts have, apart from drained and paused ones, and at least one has. A
@@ -51,7 +51,7 @@ struct spans parents_find_success(const struct history *history, const struct fi
     for (int i = 0; i < child->spec->parent_count; i++) {
         int parent = child->spec->parents[i];
         const struct firing *firing = parent_find_firing(history, parent, child);
-        if (firing == NULL || firing->target != NONE || firing->is_for_remaining ||
+        if (firing == nullptr || firing->target != NONE || firing->is_for_remaining ||
             spans_contain(history->jobs[parent].paused.possibly, child->due_ms)) {
             return (struct spans){0};
         }
@@ -85,7 +85,7 @@ static bool job_is_yet_to_fire(const struct history *history, int index, int64_t
 {
     const struct job *job = &history->jobs[index];
     return job_count_firings(job, at_ms + EDGE_MS) == 0 &&
-           job_find_spec(job, history->journal->begin_ms + 2 * GRACE_MS, at_ms) != NULL;
+           job_find_spec(job, history->journal->begin_ms + 2 * GRACE_MS, at_ms) != nullptr;
 }
 
 /* Whether a pause of the whole job may have made a host give up its turn, because it doesn't wait for the window. */
@@ -126,7 +126,7 @@ static bool firing_is_ended_by_pause(const struct history *history, const struct
 static bool round_outruns_pause(const struct history *history, const struct firing *firing, const struct firing *child,
                                 int64_t at_ms)
 {
-    if (firing == NULL || !firing->spec->is_rolling ||
+    if (firing == nullptr || !firing->spec->is_rolling ||
         spans_touch(history->jobs[firing->job].paused.possibly, at_ms - EDGE_MS, at_ms + EDGE_MS)) {
         return false;
     }
@@ -166,10 +166,10 @@ static bool ancestors_excuse_loss(const struct history *history, const struct fi
         const struct firing *firing = parent_find_firing(history, parent, child);
         if ((job_has_hold(history, parent, HOLD_PAUSE, due) &&
              !round_outruns_pause(history, firing, child, due.from_ms)) ||
-            (firing == NULL && !job_is_yet_to_fire(history, parent, due.to_ms))) {
+            (firing == nullptr && !job_is_yet_to_fire(history, parent, due.to_ms))) {
             return true;
         }
-        if (firing == NULL) {
+        if (firing == nullptr) {
             continue;
         }
         if (firing->due_ms == due.from_ms && (firing_is_ended_by_pause(history, firing, child->closes_ms) ||
@@ -194,7 +194,7 @@ bool parents_had_closed(const struct history *history, const struct firing *chil
 {
     for (int i = 0; i < child->spec->parent_count; i++) {
         const struct firing *firing = parent_find_firing(history, child->spec->parents[i], child);
-        if (firing == NULL || firing->closes_ms > child->due_ms) {
+        if (firing == nullptr || firing->closes_ms > child->due_ms) {
             return false;
         }
     }
@@ -205,7 +205,7 @@ bool parents_have_newcomer(const struct history *history, const struct firing *c
 {
     for (int i = 0; i < child->spec->parent_count; i++) {
         const struct firing *firing = parent_find_firing(history, child->spec->parents[i], child);
-        for (int host = 0; firing != NULL && firing->spec->is_rolling && host < MACHINES_MAX; host++) {
+        for (int host = 0; firing != nullptr && firing->spec->is_rolling && host < MACHINES_MAX; host++) {
             const struct member *member = &history->jobs[firing->job].members[host];
             if (!firing->turns[host].is_possible && spans_contain(member->listed.possibly, at_ms)) {
                 return true;
@@ -219,7 +219,7 @@ bool parents_were_paused(const struct history *history, const struct firing *chi
 {
     for (int i = 0; i < child->spec->parent_count; i++) {
         const struct firing *firing = parent_find_firing(history, child->spec->parents[i], child);
-        if (firing == NULL) {
+        if (firing == nullptr) {
             continue;
         }
         struct span window = {firing->due_ms, firing->closes_ms};

@@ -9,7 +9,7 @@ enum { EXIT_NO_SERVICE = 125 };
 bool state_is_problem(const char *state)
 {
     static const char *const harmless[] = {"ok", "new", "paused", "up", "stopped", "drained", "rebooting", "deleted"};
-    for (size_t i = 0; i < sizeof harmless / sizeof *harmless; i++) {
+    for (size_t i = 0; i < _Countof(harmless); i++) {
         if (strcmp(state, harmless[i]) == 0) {
             return false;
         }
@@ -19,7 +19,7 @@ bool state_is_problem(const char *state)
 
 bool finding_is_problem(const struct finding *finding)
 {
-    return finding != NULL && state_is_problem(finding->state);
+    return finding != nullptr && state_is_problem(finding->state);
 }
 
 static bool character_is_in_name(char character)
@@ -29,7 +29,7 @@ static bool character_is_in_name(char character)
 
 bool text_has_name(const char *text, const char *name)
 {
-    for (const char *at = strstr(text, name); at != NULL; at = strstr(at + 1, name)) {
+    for (const char *at = strstr(text, name); at != nullptr; at = strstr(at + 1, name)) {
         if ((at == text || !character_is_in_name(at[-1])) && !character_is_in_name(at[strlen(name)])) {
             return true;
         }
@@ -42,9 +42,9 @@ bool finding_names_host(const struct finding *finding, const char *host)
     static const char *const appendices[] = {" Round:", " Defined in"};
     char cause[512];
     (void)snprintf(cause, sizeof cause, "%s", finding->cause);
-    for (size_t i = 0; i < sizeof appendices / sizeof *appendices; i++) {
+    for (size_t i = 0; i < _Countof(appendices); i++) {
         char *appendix = strstr(cause, appendices[i]);
-        if (appendix != NULL) {
+        if (appendix != nullptr) {
             *appendix = '\0';
         }
     }
@@ -109,5 +109,5 @@ const struct finding *probe_find_problem(const struct probe *probe, const char *
             return finding;
         }
     }
-    return NULL;
+    return nullptr;
 }

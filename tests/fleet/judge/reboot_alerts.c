@@ -36,7 +36,7 @@ static struct spans machine_find_faults(const struct history *history, int index
     const struct spans kinds[] = {machine->frozen,    machine->cut_off, machine->mistimed,     machine->rejecting,
                                   machine->run_kills, host->cloned,     host->drained.possibly};
     struct spans faults = machine->host == index ? away : machine->alive;
-    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+    for (size_t i = 0; i < _Countof(kinds); i++) {
         faults = spans_unite(arena, faults, kinds[i]);
     }
     return faults;
@@ -89,7 +89,7 @@ static bool miss_is_explained(const struct history *history, const struct firing
         !spec->is_rolling || (is_closed && (spec->parallel.amount != PARALLEL_ALL || spec->has_reboot_if));
     bool is_explained = spec->parent_count > 0 || (has_window && is_closed);
     for (int machine = 0; machine < history->journal->machine_count; machine++) {
-        for (size_t i = 0; i < sizeof holds / sizeof *holds; i++) {
+        for (size_t i = 0; i < _Countof(holds); i++) {
             is_explained |= spans_touch(job->holds[machine][holds[i]], firing->due_ms, until_ms);
         }
         is_explained |= yields_to_runs && spans_touch(job->holds[machine][HOLD_OWN_RUN], firing->due_ms, until_ms);
@@ -131,7 +131,7 @@ static bool job_was_unsettled(const struct history *history, const struct job *j
     size_t earlier = job_count_firings(job, at_ms - ECHO_MS);
     int64_t from_ms = earlier > 0 ? job->firings[earlier - 1].due_ms
                                   : spec_find_planned(job->versions[0].spec, history->journal->begin_ms);
-    return job_find_spec(job, time_min(from_ms, at_ms - ECHO_MS), at_ms) == NULL;
+    return job_find_spec(job, time_min(from_ms, at_ms - ECHO_MS), at_ms) == nullptr;
 }
 
 static bool job_explains_alert(const struct history *history, const struct reboots *reboots, int index, int64_t at_ms)
@@ -187,7 +187,7 @@ static void probe_judge(const struct verdict *verdict, const struct reboots *reb
 {
     for (size_t i = 0; i < probe->status->finding_count; i++) {
         const struct finding *finding = &probe->status->findings[i];
-        if (probe == verdict->history->probes || probe_find_problem(probe - 1, finding->name) == NULL) {
+        if (probe == verdict->history->probes || probe_find_problem(probe - 1, finding->name) == nullptr) {
             alert_judge(
                 verdict, reboots,
                 (struct alert){"status", finding->kind, finding->name, finding->state, finding->cause, probe->at_ms});

@@ -52,7 +52,7 @@ static void reboot_judge_majority(const struct verdict *verdict, const struct gr
 static bool run_is_forced(const struct journal *journal, const struct run *run)
 {
     const struct journal_entry *trigger = run_find_trigger(journal, run);
-    return trigger != NULL && trigger->action->is_forced;
+    return trigger != nullptr && trigger->action->is_forced;
 }
 
 /* Excuse: override. */
@@ -141,7 +141,7 @@ static void wait_judge_end(const struct verdict *verdict, const struct grant *gr
     const struct run *run = grant->run;
     int64_t ordered_ms = grant_find_reboot(history, grant);
     int64_t end_ms = time_min(ordered_ms, run->unlocked_ms);
-    if (grant->firing == NULL || end_ms >= grant->firing->settled_until_ms ||
+    if (grant->firing == nullptr || end_ms >= grant->firing->settled_until_ms ||
         wait_is_disturbed(history, grant, end_ms)) {
         return;
     }

@@ -29,7 +29,7 @@ static int grant_count_slots(const struct history *history, const struct grant *
 {
     const struct job *job = &history->jobs[grant->run->job];
     const struct job_spec *spec = job_find_spec(job, at_ms, at_ms + 1);
-    return spec_count_slots(spec != NULL ? spec : grant->spec, census_count(&job->most_undrained, at_ms));
+    return spec_count_slots(spec != nullptr ? spec : grant->spec, census_count(&job->most_undrained, at_ms));
 }
 
 /* Whether the host is already rebooting for another job. If both jobs were allowed to reboot in the same millisecond,
@@ -130,7 +130,7 @@ void reboots_judge(const struct verdict *verdict)
     for (size_t i = 0; i < history->journal->run_count; i++) {
         const struct grant *grant = &history->grants[i];
         const struct run *run = grant->run;
-        if (grant->spec == NULL || run->started_ms == NEVER) {
+        if (grant->spec == nullptr || run->started_ms == NEVER) {
             continue;
         }
         grant_judge_start(verdict, grant);

@@ -25,12 +25,12 @@ static struct command command_parse(const struct history *history, const char *l
     (void)sscanf(line, " baton %63s %63s", command.verb, subject);
     char *at = strchr(subject, '@');
     const char *without = strstr(line, "--without ");
-    if (at != NULL) {
+    if (at != nullptr) {
         *at = '\0';
     }
     command.job = history_find_job(history, subject);
     char host[WORD_BYTES] = "";
-    (void)sscanf(without != NULL ? without + strlen("--without ") : at != NULL ? at + 1 : subject, "%63s", host);
+    (void)sscanf(without != nullptr ? without + strlen("--without ") : at != nullptr ? at + 1 : subject, "%63s", host);
     command.host = history_find_host(history, host);
     return command;
 }
@@ -62,7 +62,7 @@ static bool grant_was_awaited(const struct history *history, const struct grant 
 {
     const struct firing *firing = grant->firing;
     const struct run *run = grant->run;
-    if (firing == NULL || run->machine == NONE || firing->due_ms + ON_TIME_MS > at_ms ||
+    if (firing == nullptr || run->machine == NONE || firing->due_ms + ON_TIME_MS > at_ms ||
         run->granted_ms < at_ms + EDGE_MS) {
         return false;
     }
@@ -75,7 +75,7 @@ static bool grant_was_awaited(const struct history *history, const struct grant 
  * Excuse: remaining, safe-when-typed. */
 static bool command_adds_run(const struct command *command)
 {
-    return command_is(command, "trigger") && command->job != NONE && strstr(command->line, "--remaining") == NULL &&
+    return command_is(command, "trigger") && command->job != NONE && strstr(command->line, "--remaining") == nullptr &&
            !command_has_seen(command->line);
 }
 
@@ -98,7 +98,7 @@ static bool grant_awaits_retry(const struct history *history, const struct grant
 {
     const struct firing *firing = grant->firing;
     const struct run *run = grant->run;
-    if (firing == NULL || !run_is_attempt(run) || run->revoked_ms != NEVER ||
+    if (firing == nullptr || !run_is_attempt(run) || run->revoked_ms != NEVER ||
         time_add(run->unlocked_ms, EDGE_MS) > at_ms ||
         at_ms + EDGE_MS > time_min(firing_find_last_start(firing), firing->settled_until_ms)) {
         return false;
@@ -106,7 +106,7 @@ static bool grant_awaits_retry(const struct history *history, const struct grant
     const struct job *job = &history->jobs[firing->job];
     const int turn = firing_find_turn(firing, grant->host);
     int attempts = 0;
-    const struct grant *newest = NULL;
+    const struct grant *newest = nullptr;
     for (size_t i = 0; i < job->grant_count && job->grants[i]->run->granted_ms < at_ms + EDGE_MS; i++) {
         const struct grant *other = job->grants[i];
         if (other->firing == firing && firing_find_turn(firing, other->host) == turn && run_is_attempt(other->run)) {
@@ -136,9 +136,9 @@ static bool command_repeats_retry(const struct history *history, const struct co
 /* `resume --halt` and `resume --without` end a halt, and no pause. */
 static bool command_defeats_pause(const struct command *command)
 {
-    bool ends_halt = strstr(command->line, "--halt") != NULL || strstr(command->line, "--without") != NULL;
+    bool ends_halt = strstr(command->line, "--halt") != nullptr || strstr(command->line, "--without") != nullptr;
     return command_is(command, "unfreeze") || (command_is(command, "resume") && !ends_halt) ||
-           (command_is(command, "trigger") && strstr(command->line, "--force") != NULL);
+           (command_is(command, "trigger") && strstr(command->line, "--force") != nullptr);
 }
 
 /* Whether the host's newest drain was given an end. */
@@ -148,8 +148,8 @@ static bool host_has_timed_drain(const struct history *history, int host, int64_
     bool has_end = false;
     for (size_t i = 0; i < journal->entry_count; i++) {
         const struct journal_entry *entry = &journal->entries[i];
-        const struct action *action = entry->kind == ENTRY_ACTION ? entry->action : NULL;
-        if (action != NULL && action->exit_code == 0 && (action->verb == VERB_DRAIN || action->is_without) &&
+        const struct action *action = entry->kind == ENTRY_ACTION ? entry->action : nullptr;
+        if (action != nullptr && action->exit_code == 0 && (action->verb == VERB_DRAIN || action->is_without) &&
             action->began_ms < at_ms + EDGE_MS && action_covers_host(history, action, host)) {
             has_end = action->until_ms != NEVER && entry->at_ms + EDGE_MS < at_ms;
         }
@@ -199,7 +199,7 @@ static bool host_fell_after_turn(const struct history *history, const struct job
     for (size_t i = 0; i < job->grant_count && job->grants[i]->run->granted_ms < at_ms; i++) {
         const struct grant *grant = job->grants[i];
         int64_t until_ms = time_min(time_add(grant->run->unlocked_ms, JUST_AFTER_MS), at_ms);
-        if (grant->host == host && grant->spec != NULL && grant->spec->is_rolling &&
+        if (grant->host == host && grant->spec != nullptr && grant->spec->is_rolling &&
             !spans_touch(history->hosts[host].heard, until_ms, at_ms)) {
             return true;
         }
@@ -218,8 +218,8 @@ static bool command_passes_host(const struct history *history, const struct comm
     if (command_is(command, "trigger")) { /* a trigger of one host ignores the stages */
         return command->job == index && command->host != NONE && host_precedes(job, host, command->host, at_ms);
     }
-    bool drains = (command_is(command, "drain") || strstr(command->line, "--without") != NULL) && command->host == host;
-    bool waives = strstr(command->line, "--halt") != NULL && command->job == index &&
+    bool drains = (command_is(command, "drain") || strstr(command->line, "--without") != nullptr) && command->host == host;
+    bool waives = strstr(command->line, "--halt") != nullptr && command->job == index &&
                   (command->host == NONE || command->host == host) &&
                   spans_contain(job->members[host].failed.surely, at_ms);
     if (!drains && !waives) {
@@ -265,7 +265,7 @@ static const char *command_find_breach(const struct history *history, const stru
     if (command_adds_run(command) && command_repeats_retry(history, command, at_ms)) {
         return "5.advice-repeats-retry";
     }
-    return command_passes_missing_host(history, command, at_ms) ? "5.advice-passes-missing-host" : NULL;
+    return command_passes_missing_host(history, command, at_ms) ? "5.advice-passes-missing-host" : nullptr;
 }
 
 /* Returns whether it has reported a breach. */
@@ -273,10 +273,10 @@ static bool finding_judge(const struct verdict *verdict, const struct finding *f
 {
     const int subject = history_find_job(verdict->history, finding->name);
     const struct command command = command_parse(verdict->history, finding->next);
-    const char *rule = strchr(finding->next, '&') != NULL
+    const char *rule = strchr(finding->next, '&') != nullptr
                            ? "5.advice-has-several-steps"
                            : command_find_breach(verdict->history, &command, subject, at_ms);
-    if (rule == NULL) {
+    if (rule == nullptr) {
         return false;
     }
     struct breach breach = {
@@ -296,8 +296,8 @@ static bool finding_judge_pause(const struct verdict *verdict, const struct find
         !spans_cover(verdict->history->jobs[job].paused.surely, at_ms - NOTICE_MS, at_ms)) {
         return false;
     }
-    bool names_actor = strstr(finding->cause, "paused by ") != NULL || strstr(finding->cause, "drained by ") != NULL;
-    bool advises_trigger = strstr(finding->next, "baton trigger") != NULL;
+    bool names_actor = strstr(finding->cause, "paused by ") != nullptr || strstr(finding->cause, "drained by ") != nullptr;
+    bool advises_trigger = strstr(finding->next, "baton trigger") != nullptr;
     if (names_actor && !advises_trigger) {
         return false;
     }
@@ -313,7 +313,7 @@ static bool finding_judge_pause(const struct verdict *verdict, const struct find
 void safe_advice_judge(const struct verdict *verdict)
 {
     const struct history *history = verdict->history;
-    const struct status *reported = NULL;
+    const struct status *reported = nullptr;
     for (const struct probe *probe = history->probes; probe < history->probes + history->probe_count; probe++) {
         const struct status *status = probe->status;
         for (size_t i = 0; i < status->finding_count && status != reported; i++) {

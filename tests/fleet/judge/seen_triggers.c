@@ -62,7 +62,7 @@ static struct firing *turn_find_partner(const struct job *job, struct firing *tr
             return other;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Whether both firings are, or rerun, the same planned firing. */
@@ -93,13 +93,13 @@ static void trigger_derive(const struct job *job, struct firing *trigger, struct
     const int64_t advised_ms = advised.at_ms;
     for (int i = 0; i < MACHINES_MAX; i++) {
         struct turn *turn = &trigger->turns[i];
-        struct firing *partner = turn->is_possible ? turn_find_partner(job, trigger, i, advised_ms) : NULL;
+        struct firing *partner = turn->is_possible ? turn_find_partner(job, trigger, i, advised_ms) : nullptr;
         bool is_needless = turn_may_be_covered(job, trigger, i, advised_ms) ||
                            (advised.is_overdue && turn_is_on_time(job, trigger, i, advised_ms));
         turn->is_owed &= turn->attempts > 0 || !is_needless;
         if (trigger->rerun_ms != 0) {
             turn->shared_ms = rerun_find_unseen_success(job, trigger, i, advised_ms);
-        } else if (partner != NULL) {
+        } else if (partner != nullptr) {
             struct turn *other = &partner->turns[i];
             turn->shared_ms = time_min(other->recorded_ms, other->shared_ms);
             other->shared_ms = time_min(other->shared_ms, turn->recorded_ms);
@@ -112,7 +112,7 @@ void seen_triggers_derive(struct history *history)
     const struct journal *journal = history->journal;
     for (size_t i = 0; i < journal->entry_count; i++) {
         const struct action *action = entry_find_action(&journal->entries[i], VERB_TRIGGER);
-        if (action == NULL || action->trigger == 0 || !command_has_seen(action->line)) {
+        if (action == nullptr || action->trigger == 0 || !command_has_seen(action->line)) {
             continue;
         }
         const struct job *job = &history->jobs[action->job];
@@ -126,7 +126,7 @@ void seen_triggers_derive(struct history *history)
 
 bool command_has_seen(const char *line)
 {
-    return line != NULL && strstr(line, " --seen ") != NULL;
+    return line != nullptr && strstr(line, " --seen ") != nullptr;
 }
 
 void seen_triggers_judge(const struct verdict *verdict)
@@ -135,7 +135,7 @@ void seen_triggers_judge(const struct verdict *verdict)
     for (size_t i = 0; i < history->journal->run_count; i++) {
         const struct grant *grant = &history->grants[i];
         const struct firing *firing = grant->firing;
-        if (firing == NULL || grant->run->started_ms == NEVER ||
+        if (firing == nullptr || grant->run->started_ms == NEVER ||
             grant->run->granted_ms <= firing->turns[firing_find_turn(firing, grant->host)].shared_ms) {
             continue;
         }

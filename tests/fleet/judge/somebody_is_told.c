@@ -25,12 +25,12 @@ static struct spans history_find_pinged(const struct history *history)
 
 static void breach_tag_word(struct breach *breach, const struct change *change)
 {
-    breach_tag_value(breach, "told", change == NULL ? "nothing" : change->is_meanwhile ? "meanwhile" : change->state);
+    breach_tag_value(breach, "told", change == nullptr ? "nothing" : change->is_meanwhile ? "meanwhile" : change->state);
 }
 
 static const struct change *words_find_last(struct words words, int64_t at_ms)
 {
-    const struct change *last = NULL;
+    const struct change *last = nullptr;
     for (size_t i = 0; i < words.count && words.items[i].span.from_ms <= at_ms; i++) {
         last = words.items[i].change;
     }
@@ -111,7 +111,7 @@ static const struct run *job_find_success(const struct job *job, int64_t from_ms
             return run;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Whether the job has kept its state long enough that a message is due. Status has differed from the last message since
@@ -122,7 +122,7 @@ static bool job_has_settled(const struct job *job, int64_t since_ms, int64_t at_
         return false;
     }
     const struct run *success = job_find_success(job, since_ms - GRACE_MS);
-    return success == NULL || success->granted_ms > at_ms || success->recorded_success_ms <= at_ms - SETTLED_MS;
+    return success == nullptr || success->granted_ms > at_ms || success->recorded_success_ms <= at_ms - SETTLED_MS;
 }
 
 static void job_judge_word(const struct verdict *verdict, int index, const struct word *word, struct spans working)
@@ -133,7 +133,7 @@ static void job_judge_word(const struct verdict *verdict, int index, const struc
     size_t end = probes_search(history, word->span.to_ms);
     for (size_t i = probes_search(history, word->span.from_ms); i < end; i++) {
         const struct probe *probe = &history->probes[i];
-        const char *state = probe->jobs[index] != NULL ? probe->jobs[index]->state : "deleted";
+        const char *state = probe->jobs[index] != nullptr ? probe->jobs[index]->state : "deleted";
         since_ms = change_agrees(word->change, state) ? NEVER : time_min(since_ms, probe->at_ms);
         if (!job_has_settled(job, since_ms, probe->at_ms, working)) {
             continue;
@@ -147,7 +147,7 @@ static void job_judge_word(const struct verdict *verdict, int index, const struc
         breach_tag_word(&breach, word->change);
         breach_tag_value(&breach, "shown", state);
         breach_tag_if(&breach, !state_is_problem(state), "problem-is-over");
-        breach_tag(&breach, success != NULL && success->recorded_success_ms <= probe->at_ms ? "success-since"
+        breach_tag(&breach, success != nullptr && success->recorded_success_ms <= probe->at_ms ? "success-since"
                                                                                             : "no-success-since");
         verdict_report(verdict, &breach, "%s has been %s for 15 minutes, but the last message says %s%s.",
                        verdict_name_job(verdict, index), state, word->change->state,

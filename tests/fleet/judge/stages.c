@@ -114,7 +114,7 @@ static const struct job_spec *machine_find_spec(const struct machine *machine, i
             return &machine->loads[i].file->jobs[job];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* ---- holds ---- */
@@ -230,7 +230,7 @@ static const struct firing *firing_find_previous_part(const struct job *job, con
             return &job->firings[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void firing_add_holds(struct history *history, struct firing *firing)
@@ -252,7 +252,7 @@ static void firing_add_holds(struct history *history, struct firing *firing)
         hold = spans_intersect(arena, hold, spans_make(arena, firing->due_ms, firing->closes_ms));
         job->holds[i][HOLD_STAGE] = spans_unite(arena, job->holds[i][HOLD_STAGE], hold);
         const struct firing *continued = firing_find_previous_part(job, firing);
-        hold = continued != NULL ? spans_unite(arena, continued->stage_holds[i], hold) : hold;
+        hold = continued != nullptr ? spans_unite(arena, continued->stage_holds[i], hold) : hold;
         firing->stage_holds[i] = firing->began_ms != 0 ? hold : job->holds[i][HOLD_STAGE];
     }
 }
@@ -263,7 +263,7 @@ void stages_derive(struct history *history)
         struct job *job = &history->jobs[i];
         for (int host = 0; host < history->journal->machine_count; host++) {
             const struct job_spec *spec = machine_find_spec(&history->machines[host], i);
-            if (spec != NULL && history->machines[host].host == host) {
+            if (spec != nullptr && history->machines[host].host == host) {
                 member_derive_stages(history, i, host, spec);
                 job->has_stages |= spec->stage_key != STAGE_KEY_NONE;
             }

@@ -1693,7 +1693,7 @@ static const struct test_case cases[] = {
     CASE(older_fault_shows_again, "6.false-recovery", "cluster"),
 };
 
-enum { CASE_COUNT = sizeof cases / sizeof *cases };
+enum { CASE_COUNT = _Countof(cases) };
 
 struct tally {
     const struct test_case *test;
@@ -1752,5 +1752,5 @@ int main(void)
         copies[i] = cases[i];
         tests[i] = (struct CMUnitTest){.name = cases[i].name, .test_func = case_run, .initial_state = &copies[i]};
     }
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -29,7 +29,7 @@ struct breach breach_make_for_grant(const char *rule, const struct grant *grant,
     const struct run *run = grant->run;
     struct breach breach = {
         .rule = rule, .job = run->job, .machine = run->machine, .from_ms = from_ms, .at_ms = run->granted_ms};
-    if (grant->spec != NULL) {
+    if (grant->spec != nullptr) {
         breach_tag(&breach, grant->spec->is_rolling ? "rolling" : "single");
     }
     breach_tag_if(&breach, run->is_one_off, "one-off");
@@ -95,8 +95,8 @@ void breach_tag_end(struct breach *breach, const struct run *run)
 
 void breach_tag_finding(struct breach *breach, const struct finding *finding)
 {
-    breach_tag_value(breach, "shown", finding != NULL ? finding->state : "nothing");
-    if (finding != NULL && finding->code[0] != '\0') {
+    breach_tag_value(breach, "shown", finding != nullptr ? finding->state : "nothing");
+    if (finding != nullptr && finding->code[0] != '\0') {
         breach_tag_value(breach, "cause", finding->code);
     }
 }
@@ -110,11 +110,11 @@ static void breach_tag_one_offs(struct breach *breach, const struct history *his
         since_ms = job->grants[i]->run->is_one_off ? since_ms : job->grants[i]->run->granted_ms;
     }
     for (size_t i = 0; i < journal->entry_count; i++) {
-        const struct action *action = journal->entries[i].kind == ENTRY_ACTION ? journal->entries[i].action : NULL;
-        if (action != NULL && action->verb == VERB_RUN && action->job == breach->job && action->began_ms >= since_ms &&
+        const struct action *action = journal->entries[i].kind == ENTRY_ACTION ? journal->entries[i].action : nullptr;
+        if (action != nullptr && action->verb == VERB_RUN && action->job == breach->job && action->began_ms >= since_ms &&
             action->began_ms <= breach->at_ms) {
-            breach_tag_if(breach, strstr(action->line, "--after") != NULL, "one-off-after");
-            breach_tag_if(breach, strstr(action->line, "--group") != NULL, "one-off-group");
+            breach_tag_if(breach, strstr(action->line, "--after") != nullptr, "one-off-after");
+            breach_tag_if(breach, strstr(action->line, "--group") != nullptr, "one-off-group");
         }
     }
 }

@@ -39,7 +39,7 @@ ssize_t __read_chk(int fd, void *bytes, size_t len, size_t room);
 ssize_t __recv_chk(int fd, void *bytes, size_t len, size_t room, int flags);
 int __poll_chk(struct pollfd *fds, nfds_t count, int timeout_ms, size_t room);
 
-#define REPLACED(name) __typeof__(name) os_##name
+#define REPLACED(name) typeof(name) os_##name
 
 /* thread.c */
 REPLACED(clock_gettime);

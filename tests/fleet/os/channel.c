@@ -25,7 +25,7 @@ static short counter_events(const struct file *file, const struct os_process *pr
     return ((const struct counter *)file)->value > 0 ? POLLIN : 0;
 }
 
-static const struct file_kind counter_kind = {counter_events, NULL};
+static const struct file_kind counter_kind = {counter_events, nullptr};
 
 int os_eventfd(unsigned value, int flags)
 {
@@ -38,8 +38,8 @@ int os_eventfd(unsigned value, int flags)
 int os_eventfd_read(int fd, eventfd_t *value)
 {
     struct counter *counter = (struct counter *)descriptor_get(fd, &counter_kind);
-    if (counter == NULL || counter->value == 0) {
-        return fail(counter == NULL ? EBADF : EAGAIN);
+    if (counter == nullptr || counter->value == 0) {
+        return fail(counter == nullptr ? EBADF : EAGAIN);
     }
     *value = counter->value;
     counter->value = 0;
@@ -49,7 +49,7 @@ int os_eventfd_read(int fd, eventfd_t *value)
 int os_eventfd_write(int fd, eventfd_t value)
 {
     struct counter *counter = (struct counter *)descriptor_get(fd, &counter_kind);
-    if (counter == NULL) {
+    if (counter == nullptr) {
         return fail(EBADF);
     }
     counter->value += value;
@@ -76,7 +76,7 @@ static void alarm_clear(struct file *file)
 {
     struct alarm *alarm = (struct alarm *)file;
     sim_cancel(os.options.world, alarm->event);
-    alarm->event = NULL;
+    alarm->event = nullptr;
     alarm->has_fired = false;
 }
 
@@ -85,7 +85,7 @@ static const struct file_kind alarm_kind = {alarm_events, alarm_clear};
 static void alarm_fire(void *arg)
 {
     struct alarm *alarm = arg;
-    alarm->event = NULL;
+    alarm->event = nullptr;
     alarm->has_fired = true;
     machine_notify(alarm->machine);
 }
@@ -103,7 +103,7 @@ int os_timerfd_create(int clock, int flags)
 int os_timerfd_settime(int fd, int flags, const struct itimerspec *time, struct itimerspec *before)
 {
     struct alarm *alarm = (struct alarm *)descriptor_get(fd, &alarm_kind);
-    CHECK(alarm != NULL && before == NULL && (flags == 0 || (flags & TFD_TIMER_CANCEL_ON_SET) != 0));
+    CHECK(alarm != nullptr && before == nullptr && (flags == 0 || (flags & TFD_TIMER_CANCEL_ON_SET) != 0));
     alarm_clear(&alarm->file);
     uint64_t delay_ns = flags == 0 ? (uint64_t)time->it_value.tv_sec * SIM_S + (uint64_t)time->it_value.tv_nsec : 0;
     if (delay_ns > 0) {
@@ -120,7 +120,7 @@ static short signals_events(const struct file *file, const struct os_process *pr
     return sigisemptyset(&process->pending) ? 0 : POLLIN;
 }
 
-static const struct file_kind signals_kind = {signals_events, NULL};
+static const struct file_kind signals_kind = {signals_events, nullptr};
 
 int os_signalfd(int fd, const sigset_t *set, int flags)
 {
@@ -164,8 +164,8 @@ static short end_events(const struct file *file, const struct os_process *proces
 {
     const struct end *end = (const struct end *)file;
     (void)process;
-    return (short)((end->received != NULL || end->is_at_end ? POLLIN : 0) | (end->is_at_end ? POLLRDHUP : 0) |
-                   (end->peer == NULL ? POLLHUP : POLLOUT));
+    return (short)((end->received != nullptr || end->is_at_end ? POLLIN : 0) | (end->is_at_end ? POLLRDHUP : 0) |
+                   (end->peer == nullptr ? POLLHUP : POLLOUT));
 }
 
 static void end_drop_first(struct end *end)
@@ -181,11 +181,11 @@ static void end_drop_first(struct end *end)
 static void end_close(struct file *file)
 {
     struct end *end = (struct end *)file;
-    while (end->received != NULL) {
+    while (end->received != nullptr) {
         end_drop_first(end);
     }
-    if (end->peer != NULL) {
-        end->peer->peer = NULL;
+    if (end->peer != nullptr) {
+        end->peer->peer = nullptr;
         end->peer->is_at_end = true;
     }
 }
@@ -218,8 +218,8 @@ int os_socket(int domain, int type, int protocol)
 int os_shutdown(int fd, int how)
 {
     const struct end *end = (struct end *)descriptor_get(fd, &end_kind);
-    CHECK(end != NULL && how == SHUT_WR);
-    if (end->peer != NULL) {
+    CHECK(end != nullptr && how == SHUT_WR);
+    if (end->peer != nullptr) {
         end->peer->is_at_end = true;
         machine_notify(os.process->machine);
     }
@@ -232,8 +232,8 @@ ssize_t os_sendmsg(int fd, const struct msghdr *message, int flags)
     const struct cmsghdr *attachment = CMSG_FIRSTHDR(message);
     size_t len = 0;
     (void)flags;
-    if (end == NULL || end->peer == NULL || end->peer->is_at_end) {
-        return fail(end == NULL ? EBADF : EPIPE);
+    if (end == nullptr || end->peer == nullptr || end->peer->is_at_end) {
+        return fail(end == nullptr ? EBADF : EPIPE);
     }
     for (size_t i = 0; i < message->msg_iovlen; i++) {
         len += message->msg_iov[i].iov_len;
@@ -244,12 +244,12 @@ ssize_t os_sendmsg(int fd, const struct msghdr *message, int flags)
         datagram->len += message->msg_iov[i].iov_len;
     }
     datagram->fd = -1;
-    if (attachment != NULL) {
+    if (attachment != nullptr) {
         memcpy(&datagram->fd, CMSG_DATA(attachment), sizeof datagram->fd);
         datagram->fd = dup(datagram->fd);
     }
     struct datagram **last = &end->peer->received;
-    while (*last != NULL) {
+    while (*last != nullptr) {
         last = &(*last)->next;
     }
     *last = datagram;
@@ -260,20 +260,20 @@ ssize_t os_sendmsg(int fd, const struct msghdr *message, int flags)
 ssize_t os_recvmsg(int fd, struct msghdr *message, int flags)
 {
     struct end *end = (struct end *)descriptor_get(fd, &end_kind);
-    if (end == NULL) {
+    if (end == nullptr) {
         return fail(EBADF);
     }
     if (!end->file.is_nonblocking && (flags & MSG_DONTWAIT) == 0) {
         (void)os_poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, -1);
     }
     struct datagram *datagram = end->received;
-    if (datagram == NULL) {
+    if (datagram == nullptr) {
         return end->is_at_end ? 0 : fail(EAGAIN);
     }
     size_t len = MIN(datagram->len, message->msg_iov[0].iov_len);
     memcpy(message->msg_iov[0].iov_base, datagram->bytes, len);
     struct cmsghdr *attachment = CMSG_FIRSTHDR(message);
-    if (attachment != NULL && datagram->fd >= 0) {
+    if (attachment != nullptr && datagram->fd >= 0) {
         int received = descriptor_track_real(dup(datagram->fd));
         *attachment = (struct cmsghdr){CMSG_LEN(sizeof received), SOL_SOCKET, SCM_RIGHTS};
         memcpy(CMSG_DATA(attachment), &received, sizeof received);
@@ -304,7 +304,7 @@ ssize_t os_read(int fd, void *bytes, size_t len)
     if (fd >= SIMULATED_FDS) {
         return read(fd, bytes, len);
     }
-    return descriptor_get(fd, &signals_kind) != NULL ? signals_read(bytes) : os_recv(fd, bytes, len, 0);
+    return descriptor_get(fd, &signals_kind) != nullptr ? signals_read(bytes) : os_recv(fd, bytes, len, 0);
 }
 
 ssize_t os_write(int fd, const void *bytes, size_t len)

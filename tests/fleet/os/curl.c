@@ -48,11 +48,11 @@ struct transfer {
 
 static void transfer_disconnect(struct transfer *transfer)
 {
-    if (transfer->connection != NULL) {
+    if (transfer->connection != nullptr) {
         connection_close(transfer->connection, SIDE_CLIENT);
     }
-    transfer->connection = NULL;
-    for (struct packet *packet; (packet = transfer->received) != NULL;) {
+    transfer->connection = nullptr;
+    for (struct packet *packet; (packet = transfer->received) != nullptr;) {
         transfer->received = packet->next;
         free(packet);
     }
@@ -72,7 +72,7 @@ static void transfer_receive(void *context, struct packet *packet)
 {
     struct transfer *transfer = context;
     struct packet **last = &transfer->received;
-    while (*last != NULL) {
+    while (*last != nullptr) {
         last = &(*last)->next;
     }
     *last = packet;
@@ -86,7 +86,7 @@ static void transfer_send(struct transfer *transfer)
     int host_len = (int)strcspn(host, "/");
     struct buffer request = {0};
     buffer_printf(&request, "%s\n%s\nHost: %.*s\n", transfer->method, host + host_len, host_len, host);
-    for (const struct curl_slist *header = transfer->headers; header != NULL; header = header->next) {
+    for (const struct curl_slist *header = transfer->headers; header != nullptr; header = header->next) {
         buffer_append_slice(&request, slice_of(header->data));
         buffer_append(&request, "\n", 1);
     }
@@ -101,7 +101,7 @@ static void transfer_send(struct transfer *transfer)
 static void transfer_begin(struct transfer *transfer)
 {
     transfer->listener = listener_find(transfer->url);
-    CHECK(transfer->listener != NULL);
+    CHECK(transfer->listener != nullptr);
     const struct sim_node *node = transfer->listener->node;
     uint64_t *kept = &transfer->pool->kept[node->index];
     transfer->began_ns = os_now_ns();
@@ -111,7 +111,7 @@ static void transfer_begin(struct transfer *transfer)
         *kept = 0;
         transfer_send(transfer);
     } else {
-        connection_send(transfer->connection, SIDE_CLIENT, PACKET_CONNECT, 0, slice_of(NULL));
+        connection_send(transfer->connection, SIDE_CLIENT, PACKET_CONNECT, 0, slice_of(nullptr));
     }
 }
 
@@ -120,9 +120,9 @@ static void transfer_read_head(struct transfer *transfer, struct packet *packet)
     static const char retry_after[] = "Retry-After:";
     static char last_line[] = "\r\n";
     transfer->status = packet->status;
-    for (char *line = packet->bytes, *end; (end = strchr(line, '\n')) != NULL; line = end + 1) {
+    for (char *line = packet->bytes, *end; (end = strchr(line, '\n')) != nullptr; line = end + 1) {
         if (strncmp(line, retry_after, strlen(retry_after)) == 0) {
-            transfer->retry_after_s = strtol(line + strlen(retry_after), NULL, 10);
+            transfer->retry_after_s = strtol(line + strlen(retry_after), nullptr, 10);
         }
         (void)transfer->on_head(line, 1, (size_t)(end + 1 - line), transfer->head_context);
     }
@@ -150,7 +150,7 @@ static void transfer_read(struct transfer *transfer, struct packet *packet)
 static uint64_t transfer_due_ns(const struct transfer *transfer)
 {
     uint64_t total_ns = transfer->total_ms != 0 ? transfer->began_ns + (uint64_t)transfer->total_ms * SIM_MS : FOREVER;
-    if (transfer->has_ended || transfer->connection == NULL) {
+    if (transfer->has_ended || transfer->connection == nullptr) {
         return transfer->has_ended ? FOREVER : 0;
     }
     return transfer->is_sent || transfer->connect_ms == 0
@@ -160,13 +160,13 @@ static uint64_t transfer_due_ns(const struct transfer *transfer)
 
 static void transfer_advance(struct transfer *transfer)
 {
-    if (!transfer->has_ended && transfer->connection == NULL) {
+    if (!transfer->has_ended && transfer->connection == nullptr) {
         transfer_begin(transfer);
     }
     if (os_now_ns() >= transfer_due_ns(transfer)) {
         transfer_end(transfer, CURLE_OPERATION_TIMEDOUT);
     }
-    for (struct packet *packet; (packet = transfer->received) != NULL;) {
+    for (struct packet *packet; (packet = transfer->received) != nullptr;) {
         transfer->received = packet->next;
         transfer_read(transfer, packet);
         free(packet);
@@ -188,7 +188,7 @@ static void transfer_free(struct transfer *transfer)
 
 void transfers_abort(struct os_process *process)
 {
-    while (process->transfers != NULL) {
+    while (process->transfers != nullptr) {
         transfer_free(process->transfers);
     }
 }
@@ -212,7 +212,7 @@ CURL *os_curl_easy_init(void)
 
 void os_curl_easy_cleanup(CURL *easy)
 {
-    if (easy != NULL) {
+    if (easy != nullptr) {
         transfer_free(easy);
     }
 }
@@ -284,8 +284,8 @@ CURLcode os_curl_easy_getinfo(CURL *easy, CURLINFO info, ...)
 CURLcode os_curl_easy_perform(CURL *easy)
 {
     struct transfer *transfer = easy;
-    thread_wait(NULL, NULL, rng_between(&os.rng, 5, 300) * SIM_MS);
-    if (listener_find(transfer->url) != NULL) {
+    thread_wait(nullptr, nullptr, rng_between(&os.rng, 5, 300) * SIM_MS);
+    if (listener_find(transfer->url) != nullptr) {
         return CURLE_SSL_CONNECT_ERROR;
     }
     transfer->status = os.options.hooks.web_request(transfer->url, transfer->body);
@@ -315,14 +315,14 @@ CURLMcode os_curl_multi_remove_handle(CURLM *multi, CURL *easy)
 {
     (void)multi;
     transfer_disconnect(easy);
-    ((struct transfer *)easy)->pool = NULL;
+    ((struct transfer *)easy)->pool = nullptr;
     return CURLM_OK;
 }
 
 CURLMcode os_curl_multi_perform(CURLM *multi, int *running)
 {
     *running = 0;
-    for (struct transfer *transfer = os.process->transfers; transfer != NULL; transfer = transfer->next) {
+    for (struct transfer *transfer = os.process->transfers; transfer != nullptr; transfer = transfer->next) {
         if (transfer->pool == multi) {
             transfer_advance(transfer);
             *running += !transfer->has_ended;
@@ -335,14 +335,14 @@ CURLMsg *os_curl_multi_info_read(CURLM *multi, int *left)
 {
     struct pool *pool = multi;
     *left = 0;
-    for (struct transfer *transfer = os.process->transfers; transfer != NULL; transfer = transfer->next) {
+    for (struct transfer *transfer = os.process->transfers; transfer != nullptr; transfer = transfer->next) {
         if (transfer->pool == pool && transfer->has_ended && !transfer->is_reported) {
             transfer->is_reported = true;
             pool->message = (CURLMsg){CURLMSG_DONE, transfer, {.result = transfer->result}};
             return &pool->message;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct pool_wait {
@@ -356,8 +356,8 @@ static bool pool_is_ready(void *context)
 {
     const struct pool_wait *wait = context;
     bool is_ready = false;
-    for (const struct transfer *transfer = wait->process->transfers; transfer != NULL; transfer = transfer->next) {
-        is_ready = is_ready || (transfer->pool == wait->pool && transfer->received != NULL);
+    for (const struct transfer *transfer = wait->process->transfers; transfer != nullptr; transfer = transfer->next) {
+        is_ready = is_ready || (transfer->pool == wait->pool && transfer->received != nullptr);
     }
     for (unsigned i = 0; i < wait->fd_count; i++) {
         is_ready = is_ready || (descriptor_events(wait->process, wait->fds[i].fd) & POLLIN) != 0;
@@ -369,8 +369,8 @@ static bool pool_is_ready(void *context)
 CURLMcode os_curl_multi_poll(CURLM *multi, struct curl_waitfd fds[], unsigned fd_count, int timeout_ms, int *ready)
 {
     uint64_t due_ns = os_now_ns() + (uint64_t)timeout_ms * SIM_MS;
-    CHECK(ready == NULL);
-    for (const struct transfer *transfer = os.process->transfers; transfer != NULL; transfer = transfer->next) {
+    CHECK(ready == nullptr);
+    for (const struct transfer *transfer = os.process->transfers; transfer != nullptr; transfer = transfer->next) {
         due_ns = transfer->pool == multi ? MIN(due_ns, transfer_due_ns(transfer)) : due_ns;
     }
     struct pool_wait wait = {os.process, multi, fds, fd_count};

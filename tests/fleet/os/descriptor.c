@@ -16,13 +16,13 @@ void descriptors_open(void)
 
 static struct file *file_of(const struct os_process *process, int fd)
 {
-    return fd >= 0 && fd < SIMULATED_FDS ? process->files[fd] : NULL;
+    return fd >= 0 && fd < SIMULATED_FDS ? process->files[fd] : nullptr;
 }
 
 int descriptor_add(struct file *file)
 {
     int fd = STDERR_FILENO + 1;
-    while (file_of(os.process, fd) != NULL) {
+    while (file_of(os.process, fd) != nullptr) {
         fd++;
     }
     CHECK(fd < SIMULATED_FDS);
@@ -34,13 +34,13 @@ int descriptor_add(struct file *file)
 struct file *descriptor_get(int fd, const struct file_kind *kind)
 {
     struct file *file = file_of(os.process, fd);
-    return file != NULL && file->kind == kind ? file : NULL;
+    return file != nullptr && file->kind == kind ? file : nullptr;
 }
 
 short descriptor_events(const struct os_process *process, int fd)
 {
     const struct file *file = file_of(process, fd);
-    return file != NULL ? file->kind->events(file, process) : 0;
+    return file != nullptr ? file->kind->events(file, process) : 0;
 }
 
 /* Returns the slot that tracks the real descriptor `fd`, or NULL. */
@@ -51,13 +51,13 @@ static int *real_find(struct os_process *process, int fd)
             return &process->real_fds[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 int descriptor_track_real(int fd)
 {
     int *slot = real_find(os.process, 0);
-    CHECK(slot != NULL);
+    CHECK(slot != nullptr);
     *slot = fd >= 0 ? fd : 0;
     return fd;
 }
@@ -94,7 +94,7 @@ static short epoll_events(const struct file *file, const struct os_process *proc
     return 0;
 }
 
-static const struct file_kind epoll_kind = {epoll_events, NULL};
+static const struct file_kind epoll_kind = {epoll_events, nullptr};
 
 int os_epoll_create1(int flags)
 {
@@ -107,7 +107,7 @@ int os_epoll_create1(int flags)
 int os_epoll_ctl(int epoll_fd, int operation, int fd, struct epoll_event *event)
 {
     struct epoll *epoll = (struct epoll *)descriptor_get(epoll_fd, &epoll_kind);
-    if (epoll == NULL || file_of(os.process, fd) == NULL) {
+    if (epoll == nullptr || file_of(os.process, fd) == nullptr) {
         errno = EBADF;
         return -1;
     }
@@ -120,7 +120,7 @@ int os_epoll_wait(int epoll_fd, struct epoll_event *events, int capacity, int ti
 {
     struct epoll *epoll = (struct epoll *)descriptor_get(epoll_fd, &epoll_kind);
     int count = 0;
-    CHECK(epoll != NULL && timeout_ms == 0);
+    CHECK(epoll != nullptr && timeout_ms == 0);
     for (int fd = 0; fd < epoll->end && fd < SIMULATED_FDS && count < capacity; fd++) {
         struct interest *interest = &epoll->interests[fd];
         uint32_t ready = interest_events(epoll, os.process, fd);
@@ -168,16 +168,16 @@ int os_poll(struct pollfd *fds, nfds_t count, int timeout_ms)
 static void descriptor_close(struct os_process *process, int fd)
 {
     struct file *file = process->files[fd];
-    process->files[fd] = NULL;
+    process->files[fd] = nullptr;
     for (int other = 0; other < SIMULATED_FDS; other++) {
-        if (process->files[other] != NULL && process->files[other]->kind == &epoll_kind) {
+        if (process->files[other] != nullptr && process->files[other]->kind == &epoll_kind) {
             ((struct epoll *)process->files[other])->interests[fd].is_used = false;
         }
     }
     if (--file->references > 0) {
         return;
     }
-    if (file->kind->close != NULL) {
+    if (file->kind->close != nullptr) {
         file->kind->close(file);
     }
     free(file);
@@ -187,12 +187,12 @@ int os_close(int fd)
 {
     if (fd >= SIMULATED_FDS) {
         int *slot = real_find(os.process, fd);
-        if (slot != NULL) {
+        if (slot != nullptr) {
             *slot = 0;
         }
         return close(fd);
     }
-    if (file_of(os.process, fd) == NULL) {
+    if (file_of(os.process, fd) == nullptr) {
         errno = EBADF;
         return -1;
     }
@@ -204,7 +204,7 @@ int os_close(int fd)
 void descriptors_close(struct os_process *process)
 {
     for (int fd = 0; fd < SIMULATED_FDS; fd++) {
-        if (process->files[fd] != NULL) {
+        if (process->files[fd] != nullptr) {
             descriptor_close(process, fd);
         }
     }
@@ -218,7 +218,7 @@ void descriptors_close(struct os_process *process)
 int os_fcntl(int fd, int command, ...)
 {
     struct file *file = file_of(os.process, fd);
-    CHECK(file != NULL && (command == F_GETFL || command == F_SETFL || command == F_SETFD));
+    CHECK(file != nullptr && (command == F_GETFL || command == F_SETFL || command == F_SETFD));
     if (command == F_SETFL) {
         va_list arguments;
         va_start(arguments, command);

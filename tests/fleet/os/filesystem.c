@@ -18,7 +18,7 @@ static bool is_process_path(const char *path, const struct os_process **process,
 {
     static const char top[] = "/proc/";
     pid_t pid = strncmp(path, top, strlen(top)) == 0 ? (pid_t)strtol(path + strlen(top), rest, 10) : 0;
-    *process = pid != 0 ? process_find(os.process->machine, pid) : NULL;
+    *process = pid != 0 ? process_find(os.process->machine, pid) : nullptr;
     return pid != 0;
 }
 
@@ -30,8 +30,8 @@ static bool is_program_path(const char *path)
 static void await_disk(const char *path)
 {
     const struct machine *machine = os.process->machine;
-    while (machine->hung_path != NULL && strncmp(path, machine->hung_path, strlen(machine->hung_path)) == 0) {
-        thread_wait(NULL, NULL, SIM_S);
+    while (machine->hung_path != nullptr && strncmp(path, machine->hung_path, strlen(machine->hung_path)) == 0) {
+        thread_wait(nullptr, nullptr, SIM_S);
     }
 }
 
@@ -53,7 +53,7 @@ int os_stat(const char *path, struct stat *status)
     }
     if (is_process_path(path, &process, &rest)) {
         *status = (struct stat){.st_mode = S_IFDIR | 0555};
-        return process != NULL && rest[0] == 0 ? 0 : fail_as_missing();
+        return process != nullptr && rest[0] == 0 ? 0 : fail_as_missing();
     }
     return give_to_root(stat(path, status), status);
 }
@@ -77,7 +77,7 @@ static const char *machine_id_in(const char *path)
     if (strcmp(path, "/etc/machine-id") == 0 || strcmp(path, "/sys/class/dmi/id/product_uuid") == 0) {
         return os.process->machine->name;
     }
-    return strcmp(path, "/proc/sys/kernel/random/boot_id") == 0 ? os.process->machine->boot_id : NULL;
+    return strcmp(path, "/proc/sys/kernel/random/boot_id") == 0 ? os.process->machine->boot_id : nullptr;
 }
 
 FILE *os_fopen(const char *path, const char *mode)
@@ -87,19 +87,19 @@ FILE *os_fopen(const char *path, const char *mode)
     char *rest;
     const char *id = machine_id_in(path);
     await_disk(path);
-    if (id == NULL && !is_process_path(path, &process, &rest)) {
+    if (id == nullptr && !is_process_path(path, &process, &rest)) {
         return fopen(path, mode);
     }
-    if (id == NULL && (process == NULL || strcmp(rest, "/cmdline") != 0)) {
+    if (id == nullptr && (process == nullptr || strcmp(rest, "/cmdline") != 0)) {
         errno = ENOENT;
-        return NULL;
+        return nullptr;
     }
-    FILE *file = fmemopen(NULL, TEXT_BYTES, "w+");
-    CHECK(file != NULL);
-    if (id != NULL) {
+    FILE *file = fmemopen(nullptr, TEXT_BYTES, "w+");
+    CHECK(file != nullptr);
+    if (id != nullptr) {
         (void)fprintf(file, "%s\n", id);
     }
-    for (char **word = id != NULL ? NULL : process->arguments; word != NULL && *word != NULL; word++) {
+    for (char **word = id != nullptr ? nullptr : process->arguments; word != nullptr && *word != nullptr; word++) {
         (void)fwrite(*word, 1, strlen(*word) + 1, file);
     }
     rewind(file);
@@ -151,10 +151,10 @@ struct listing {
 DIR *os_opendir(const char *path)
 {
     struct listing *listing = os_allocate(sizeof *listing);
-    listing->count = scandir(path, &listing->entries, NULL, alphasort);
+    listing->count = scandir(path, &listing->entries, nullptr, alphasort);
     if (listing->count < 0) {
         free(listing);
-        return NULL;
+        return nullptr;
     }
     return (DIR *)listing;
 }
@@ -162,7 +162,7 @@ DIR *os_opendir(const char *path)
 struct dirent *os_readdir(DIR *directory)
 {
     struct listing *listing = (struct listing *)directory;
-    return listing->next < listing->count ? listing->entries[listing->next++] : NULL;
+    return listing->next < listing->count ? listing->entries[listing->next++] : nullptr;
 }
 
 int os_closedir(DIR *directory)

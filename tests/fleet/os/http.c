@@ -35,9 +35,9 @@ struct exchange {
 static struct slice percent_decode(char *text)
 {
     char *to = text;
-    for (const char *from = text; from != NULL && *from != 0; from++) {
+    for (const char *from = text; from != nullptr && *from != 0; from++) {
         if (*from == '%') {
-            *to++ = (char)strtol((char[]){from[1], from[2], 0}, NULL, 16);
+            *to++ = (char)strtol((char[]){from[1], from[2], 0}, nullptr, 16);
             from += 2;
         } else {
             *to++ = *from == '+' ? ' ' : *from;
@@ -52,7 +52,7 @@ static void exchange_parse(struct exchange *exchange)
     exchange->method = slice_of(strsep(&rest, "\n"));
     char *query = strsep(&rest, "\n");
     exchange->path = slice_of(strsep(&query, "?"));
-    while (query != NULL && *query != 0) {
+    while (query != nullptr && *query != 0) {
         char *value = strsep(&query, "&");
         struct slice name = percent_decode(strsep(&value, "="));
         CHECK(exchange->query_count < PAIRS_MAX);
@@ -86,13 +86,13 @@ const struct http_pair *exchange_query(const struct exchange *exchange, size_t *
 
 struct slice exchange_header(const struct exchange *exchange, const char *name, size_t *count)
 {
-    struct slice value = slice_of(NULL);
+    struct slice value = slice_of(nullptr);
     for (size_t i = 0; i < exchange->header_count; i++) {
         if (strcasecmp((const char *)exchange->headers[i].name.base, name) == 0) {
             value = exchange->headers[i].value;
         }
     }
-    if (count != NULL) {
+    if (count != nullptr) {
         *count = slice_is_present(value);
     }
     return value;
@@ -152,7 +152,7 @@ static void exchange_free(struct exchange *exchange)
 static void exchange_finish(void *arg)
 {
     struct exchange *exchange = arg;
-    exchange->ending = NULL;
+    exchange->ending = nullptr;
     if (exchange->is_streaming) {
         exchange->stream.closed(exchange->stream.arg);
     }
@@ -161,7 +161,7 @@ static void exchange_finish(void *arg)
 
 static void exchange_finish_soon(struct exchange *exchange)
 {
-    if (exchange->ending == NULL) {
+    if (exchange->ending == nullptr) {
         exchange->ending =
             sim_schedule(os.options.world, exchange->listener->node, 0, SIM_CONNECTION, exchange_finish, exchange);
     }
@@ -176,7 +176,7 @@ static void exchange_receive(void *context, struct packet *packet)
     exchange->is_gone = true;
     if (exchange->is_streaming) {
         exchange_finish_soon(exchange);
-    } else if (!was_gone && exchange->ending == NULL && exchange->gone != NULL) {
+    } else if (!was_gone && exchange->ending == nullptr && exchange->gone != nullptr) {
         exchange->gone(exchange->gone_arg);
     }
 }
@@ -193,15 +193,15 @@ void exchange_open(struct listener *listener, struct connection *connection, str
     listener->exchanges = exchange;
     *node = (struct endpoint){exchange_receive, exchange};
     exchange_parse(exchange);
-    if (slice_is_present(exchange_header(exchange, "Expect", NULL))) {
-        connection_send(connection, SIDE_NODE, PACKET_HEAD, 100, slice_of(NULL));
+    if (slice_is_present(exchange_header(exchange, "Expect", nullptr))) {
+        connection_send(connection, SIDE_NODE, PACKET_HEAD, 100, slice_of(nullptr));
     }
     listener->request(listener->arg, exchange);
 }
 
 void listener_reset(struct listener *listener)
 {
-    while (listener->exchanges != NULL) {
+    while (listener->exchanges != nullptr) {
         exchange_free(listener->exchanges);
     }
 }
@@ -257,10 +257,10 @@ void exchange_stream_begin(struct exchange *exchange, unsigned status, const str
 
 bool exchange_write(struct exchange *exchange, struct slice bytes)
 {
-    if (exchange->ending == NULL && bytes.len > 0) {
+    if (exchange->ending == nullptr && bytes.len > 0) {
         connection_send(exchange->connection, SIDE_NODE, PACKET_BODY, 0, bytes);
     }
-    return exchange->ending == NULL;
+    return exchange->ending == nullptr;
 }
 
 size_t exchange_unsent(const struct exchange *exchange)
@@ -271,8 +271,8 @@ size_t exchange_unsent(const struct exchange *exchange)
 
 void exchange_end(struct exchange *exchange)
 {
-    if (exchange->ending == NULL) {
-        connection_send(exchange->connection, SIDE_NODE, PACKET_END, 0, slice_of(NULL));
+    if (exchange->ending == nullptr) {
+        connection_send(exchange->connection, SIDE_NODE, PACKET_END, 0, slice_of(nullptr));
     }
     exchange_finish_soon(exchange);
 }

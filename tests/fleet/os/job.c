@@ -55,7 +55,7 @@ static void job_stop_as(struct job *job, enum job_end end)
     uint64_t killed_ns = MIN(now_ns(), job_stop_ns(job)) + job->kill_after_ns;
     uint64_t dead_ns = MIN(now_ns() + job->command.stop_ms * SIM_MS, killed_ns);
     if (dead_ns > now_ns()) {
-        thread_wait(NULL, NULL, dead_ns - now_ns());
+        thread_wait(nullptr, nullptr, dead_ns - now_ns());
     }
     job_end(job, end);
 }
@@ -92,7 +92,7 @@ static void *job_guard(void *context)
         job_check(job);
     }
     (void)os_eventfd_write(job->fd, 1);
-    return NULL;
+    return nullptr;
 }
 
 struct job *os_job_start(const struct job_options *options, struct job_result *result)
@@ -106,23 +106,23 @@ struct job *os_job_start(const struct job_options *options, struct job_result *r
     if (job->began_ns >= job_stop_ns(job)) {
         *result = (struct job_result){.end = JOB_LATE, .exit_code = -1};
         free(job);
-        return NULL;
+        return nullptr;
     }
     if (!os.options.hooks.command_begin(os.process->machine, options->command, options->environment, &job->command)) {
         job->has_ended = true;
         job->result = (struct job_result){.end = JOB_NOT_FOUND, .exit_code = 127, .error = ENOENT};
     }
-    bool is_relayed = options->output_fds == NULL || options->output_fds[0] == 0;
+    bool is_relayed = options->output_fds == nullptr || options->output_fds[0] == 0;
     if (is_relayed) {
         os.process->relayed = job->command.output;
-    } else if (job->command.output != NULL) {
+    } else if (job->command.output != nullptr) {
         CHECK(os_write(options->output_fds[0], job->command.output, strlen(job->command.output)) >= 0);
     }
     job->exit_ns = job->began_ns + job->command.duration_ms * SIM_MS;
     job->fd = os_eventfd(0, EFD_NONBLOCK);
     job->next = os.process->jobs;
     os.process->jobs = job;
-    CHECK(os_pthread_create(&job->guard, NULL, job_guard, job) == 0);
+    CHECK(os_pthread_create(&job->guard, nullptr, job_guard, job) == 0);
     return job;
 }
 
@@ -136,7 +136,7 @@ bool os_job_poll(struct job *job, struct job_result *result)
     if (os_eventfd_read(job->fd, &(eventfd_t){0}) != 0) {
         return false;
     }
-    CHECK(os_pthread_join(job->guard, NULL) == 0 && os_close(job->fd) == 0);
+    CHECK(os_pthread_join(job->guard, nullptr) == 0 && os_close(job->fd) == 0);
     struct job **link = &os.process->jobs;
     while (*link != job) {
         link = &(*link)->next;
@@ -183,7 +183,7 @@ void os_job_heritage_get(struct job_heritage *heritage)
 
 void jobs_kill(struct os_process *process)
 {
-    for (struct job *job = process->jobs, *next; job != NULL; job = next) {
+    for (struct job *job = process->jobs, *next; job != nullptr; job = next) {
         next = job->next;
         if (!job->has_ended) {
             os.options.hooks.command_end(&job->command, OS_COMMAND_KILLED);
@@ -203,9 +203,9 @@ bool os_relay_open(struct relay *relay, const struct relay_options *options)
 struct relay_output *os_relay_copy_output(const struct relay *relay)
 {
     (void)relay;
-    const char *text = os.process->relayed != NULL ? os.process->relayed : "the command's last line\n";
-    struct relay_output *output = text[0] != 0 ? calloc(1, sizeof *output) : NULL;
-    if (output != NULL) {
+    const char *text = os.process->relayed != nullptr ? os.process->relayed : "the command's last line\n";
+    struct relay_output *output = text[0] != 0 ? calloc(1, sizeof *output) : nullptr;
+    if (output != nullptr) {
         output->len = (size_t)snprintf(output->tail, sizeof output->tail, "%s", text);
         screen_write(&output->screen, output->tail, output->len);
     }

@@ -39,12 +39,12 @@ struct listener *listener_find(const char *url)
 {
     const char *host = strstr(url, "://") + 3;
     size_t len = strcspn(host, ":/");
-    for (int i = 0; i < LISTENERS_MAX && listeners[i] != NULL; i++) {
+    for (int i = 0; i < LISTENERS_MAX && listeners[i] != nullptr; i++) {
         if (slice_equal(slice_of(listeners[i]->node->name), (struct slice){(const uint8_t *)host, len})) {
             return listeners[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void direction_deliver(void *arg);
@@ -57,23 +57,23 @@ static void direction_add(struct direction *direction, enum packet_kind kind, un
         memcpy(packet->bytes, bytes.base, bytes.len);
     }
     struct packet **last = &direction->first;
-    while (*last != NULL) {
+    while (*last != nullptr) {
         last = &(*last)->next;
     }
     *last = packet;
-    if (direction->event == NULL) {
+    if (direction->event == nullptr) {
         direction->event = os_schedule(rng_between(&os.rng, 100 * SIM_US, 2 * SIM_MS), direction_deliver, direction);
     }
 }
 
 static void direction_clear(struct direction *direction)
 {
-    for (struct packet *packet; (packet = direction->first) != NULL;) {
+    for (struct packet *packet; (packet = direction->first) != nullptr;) {
         direction->first = packet->next;
         free(packet);
     }
     sim_cancel(os.options.world, direction->event);
-    direction->event = NULL;
+    direction->event = nullptr;
 }
 
 static void connection_break(struct connection *connection)
@@ -81,14 +81,14 @@ static void connection_break(struct connection *connection)
     connection->is_broken = true;
     for (int side = SIDE_CLIENT; side <= SIDE_NODE; side++) {
         direction_clear(&connection->to[side]);
-        direction_add(&connection->to[side], PACKET_RESET, 0, slice_of(NULL));
+        direction_add(&connection->to[side], PACKET_RESET, 0, slice_of(nullptr));
     }
 }
 
 static void connection_free_if_unused(struct connection *connection)
 {
     for (int side = SIDE_CLIENT; side <= SIDE_NODE; side++) {
-        if (connection->to[side].receiver.receive != NULL || connection->to[side].event != NULL) {
+        if (connection->to[side].receiver.receive != nullptr || connection->to[side].event != nullptr) {
             return;
         }
     }
@@ -104,9 +104,9 @@ static void node_accept(struct connection *connection, struct packet *packet)
         return;
     }
     if (packet->kind == PACKET_CONNECT) {
-        connection_send(connection, SIDE_NODE, is_running ? PACKET_CONNECTED : PACKET_REFUSED, 0, slice_of(NULL));
+        connection_send(connection, SIDE_NODE, is_running ? PACKET_CONNECTED : PACKET_REFUSED, 0, slice_of(nullptr));
     } else if (packet->kind == PACKET_REQUEST) {
-        connection_send(connection, SIDE_NODE, PACKET_RESET, 0, slice_of(NULL));
+        connection_send(connection, SIDE_NODE, PACKET_RESET, 0, slice_of(nullptr));
     }
     free(packet);
 }
@@ -120,7 +120,7 @@ static bool route_is_blocked(const struct connection *connection)
 bool connection_was_reset(const struct connection *connection)
 {
     const struct packet *packet = connection->to[SIDE_NODE].first;
-    return packet != NULL && packet->kind == PACKET_RESET && !route_is_blocked(connection);
+    return packet != nullptr && packet->kind == PACKET_RESET && !route_is_blocked(connection);
 }
 
 /* Returns how long the first packet has to wait, or 0 if it can be delivered now. */
@@ -146,11 +146,11 @@ static void direction_deliver(void *arg)
     struct direction *direction = arg;
     struct connection *connection = direction->connection;
     uint64_t delay_ns = 0;
-    while (direction->first != NULL && (delay_ns = direction_delay_ns(direction)) == 0) {
+    while (direction->first != nullptr && (delay_ns = direction_delay_ns(direction)) == 0) {
         struct packet *packet = direction->first;
         direction->first = packet->next;
-        packet->next = NULL;
-        if (direction->receiver.receive != NULL) {
+        packet->next = nullptr;
+        if (direction->receiver.receive != nullptr) {
             direction->receiver.receive(direction->receiver.context, packet);
         } else if (direction == &connection->to[SIDE_NODE]) {
             node_accept(connection, packet);
@@ -158,7 +158,7 @@ static void direction_deliver(void *arg)
             free(packet);
         }
     }
-    direction->event = delay_ns > 0 ? os_schedule(delay_ns, direction_deliver, direction) : NULL;
+    direction->event = delay_ns > 0 ? os_schedule(delay_ns, direction_deliver, direction) : nullptr;
     if (delay_ns > 0 && connection->blocked_ns != 0 && os_now_ns() - connection->blocked_ns >= GIVE_UP_NS) {
         connection_break(connection);
     }
@@ -194,8 +194,8 @@ void connection_close(struct connection *connection, enum side side)
 {
     const struct direction *other = &connection->to[!side];
     connection->to[side].receiver = (struct endpoint){0};
-    if (other->receiver.receive != NULL || other->first != NULL) {
-        connection_send(connection, side, PACKET_RESET, 0, slice_of(NULL));
+    if (other->receiver.receive != nullptr || other->first != nullptr) {
+        connection_send(connection, side, PACKET_RESET, 0, slice_of(nullptr));
     }
     connection_free_if_unused(connection);
 }

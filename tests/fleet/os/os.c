@@ -13,7 +13,7 @@ void os_init(const struct os_options *options)
 {
     os.options = *options;
     log_file = stdout;
-    (void)setvbuf(stdout, NULL, _IOLBF, 0); /* an abort loses no line */
+    (void)setvbuf(stdout, nullptr, _IOLBF, 0); /* an abort loses no line */
     rng_seed(&os.rng, options->world->seed, RNG_STREAM);
     threads_open();
     descriptors_open();
@@ -28,7 +28,7 @@ void os_log(const char *source, struct slice line)
 {
     struct tm parts;
     char time[32] = "";
-    if (os.options.is_verbose && gmtime_r(&(time_t){os_now_ms() / 1000}, &parts) != NULL) {
+    if (os.options.is_verbose && gmtime_r(&(time_t){os_now_ms() / 1000}, &parts) != nullptr) {
         (void)strftime(time, sizeof time, "%F %T", &parts);
         (void)fprintf(log_file, "%s.%03d %-14s %.*s\n", time, (int)(os_now_ms() % 1000), source, SLICE_PRINT(line));
     }
@@ -37,11 +37,11 @@ void os_log(const char *source, struct slice line)
 void *os_allocate(size_t size)
 {
     void *memory = calloc(1, size);
-    CHECK(memory != NULL);
+    CHECK(memory != nullptr);
     return memory;
 }
 
 struct sim_event *os_schedule(uint64_t delay_ns, void (*run)(void *arg), void *arg)
 {
-    return sim_schedule(os.options.world, NULL, delay_ns, SIM_SCENARIO, run, arg);
+    return sim_schedule(os.options.world, nullptr, delay_ns, SIM_SCENARIO, run, arg);
 }

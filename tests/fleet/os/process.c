@@ -13,7 +13,7 @@ static pid_t last_pid = 100;
 struct os_process *process_find(const struct machine *machine, pid_t pid)
 {
     struct os_process *process = machine->processes;
-    while (process != NULL && (process->pid != pid || process->has_exited)) {
+    while (process != nullptr && (process->pid != pid || process->has_exited)) {
         process = process->next;
     }
     return process;
@@ -25,14 +25,14 @@ void process_write(struct os_process *process, int fd, const void *bytes, size_t
 {
     struct buffer *output = &process->output;
     struct buffer *copy = process->program.copies[fd - STDOUT_FILENO];
-    if (copy != NULL) {
+    if (copy != nullptr) {
         buffer_append(copy, bytes, len);
     }
     if (!process->program.captures_output && !os.options.is_verbose) {
         return;
     }
     buffer_append(output, bytes, len);
-    for (uint8_t *end; !process->program.captures_output && (end = memchr(output->base, '\n', output->len)) != NULL;) {
+    for (uint8_t *end; !process->program.captures_output && (end = memchr(output->base, '\n', output->len)) != nullptr;) {
         char source[48];
         size_t line_len = (size_t)(end - output->base);
         (void)snprintf(source, sizeof source, "%s %s", process->machine->name, process->arguments[1]);
@@ -59,7 +59,7 @@ static ssize_t stderr_write(void *process, const char *bytes, size_t len)
 static char **strings_copy(const char *const *strings)
 {
     size_t count = 0;
-    while (strings != NULL && strings[count] != NULL) {
+    while (strings != nullptr && strings[count] != nullptr) {
         count++;
     }
     char **copy = os_allocate((count + 1) * sizeof *copy);
@@ -71,7 +71,7 @@ static char **strings_copy(const char *const *strings)
 
 static void strings_free(char **strings)
 {
-    for (char **string = strings; *string != NULL; string++) {
+    for (char **string = strings; *string != nullptr; string++) {
         free(*string);
     }
     free((void *)strings);
@@ -82,7 +82,7 @@ static void *process_main(void *context)
 {
     struct os_process *process = context;
     int count = 0;
-    while (process->arguments[count] != NULL) {
+    while (process->arguments[count] != nullptr) {
         count++;
     }
     size_t size = (size_t)(count + 1) * sizeof(char *);
@@ -90,7 +90,7 @@ static void *process_main(void *context)
     int code = os_main(count, arguments);
     free((void *)arguments);
     os__exit(code);
-    return NULL;
+    return nullptr;
 }
 
 static void *command_main(void *context)
@@ -99,12 +99,12 @@ static void *command_main(void *context)
     struct os_command command = {.exit_code = PROCESS_NOT_FOUND};
     if (os.options.hooks.command_begin(process->machine, process->arguments, process->environment, &command)) {
         do {
-            thread_wait(NULL, NULL, command.duration_ms * SIM_MS);
+            thread_wait(nullptr, nullptr, command.duration_ms * SIM_MS);
         } while (!os.options.hooks.command_may_exit(&command));
         os.options.hooks.command_end(&command, OS_COMMAND_EXITED);
     }
     os__exit(command.exit_code);
-    return NULL;
+    return nullptr;
 }
 
 static struct os_process *process_create(struct machine *machine, const struct os_program *program,
@@ -121,10 +121,10 @@ static struct os_process *process_create(struct machine *machine, const struct o
     for (int i = 0; i < 2; i++) {
         process->streams[i] =
             fopencookie(process, "w", (cookie_io_functions_t){.write = i == 0 ? stdout_write : stderr_write});
-        CHECK(process->streams[i] != NULL);
+        CHECK(process->streams[i] != nullptr);
     }
-    if (program->copies[1] != NULL) {
-        (void)setvbuf(process->streams[1], NULL, _IONBF, 0);
+    if (program->copies[1] != nullptr) {
+        (void)setvbuf(process->streams[1], nullptr, _IONBF, 0);
     }
     machine->processes = process;
     machine->started_processes++;
@@ -139,7 +139,7 @@ pid_t machine_spawn(struct machine *machine, const struct os_program *program)
 
 pid_t os_process_start(const struct process *request)
 {
-    bool is_baton = request->program == NULL;
+    bool is_baton = request->program == nullptr;
     const struct os_program program = {.arguments = (const char *const *)request->arguments->list,
                                        .environment = (const char *const *)request->environment->list,
                                        .copies = {os.process->program.copies[0], os.process->program.copies[1]}};
@@ -180,7 +180,7 @@ static void process_free(struct os_process *process)
 {
     struct os_process **link = &process->machine->processes;
     while (*link != process) {
-        CHECK(*link != NULL);
+        CHECK(*link != nullptr);
         link = &(*link)->next;
     }
     *link = process->next;
@@ -192,7 +192,7 @@ static void process_free(struct os_process *process)
 
 static void children_orphan(const struct os_process *parent)
 {
-    for (struct os_process *child = parent->machine->processes, *next; child != NULL; child = next) {
+    for (struct os_process *child = parent->machine->processes, *next; child != nullptr; child = next) {
         next = child->next;
         if (child->parent == parent->pid && child->has_exited) {
             process_free(child);
@@ -216,7 +216,7 @@ static void process_end(struct os_process *process, int status)
     (void)fclose(process->streams[1]);
     (void)fclose(process->streams[0]);
     children_orphan(process);
-    if (process->program.exited != NULL) {
+    if (process->program.exited != nullptr) {
         buffer_append(&process->output, "", 1);
         process->program.exited(process->program.context, status, (const char *)process->output.base);
     }
@@ -238,7 +238,7 @@ static void ending_run(void *arg)
 {
     struct ending *ending = arg;
     struct os_process *process = process_find(ending->machine, ending->pid);
-    if (process != NULL) {
+    if (process != nullptr) {
         process_end(process, ending->status);
     }
     free(ending);
@@ -260,7 +260,7 @@ void os__exit(int code)
 pid_t os_waitpid(pid_t pid, int *status, int options)
 {
     CHECK(pid == -1 && options == (WNOHANG | __WNOTHREAD));
-    for (struct os_process *child = os.process->machine->processes; child != NULL; child = child->next) {
+    for (struct os_process *child = os.process->machine->processes; child != nullptr; child = child->next) {
         if (child->parent == os.process->pid && child->has_exited) {
             pid = child->pid;
             *status = child->status;
@@ -276,7 +276,7 @@ pid_t os_waitpid(pid_t pid, int *status, int options)
 void machine_signal(struct machine *machine, pid_t pid, int number)
 {
     struct os_process *process = process_find(machine, pid);
-    if (process == NULL) {
+    if (process == nullptr) {
         return;
     }
     if (sigismember(&process->blocked, number)) {
@@ -289,7 +289,7 @@ void machine_signal(struct machine *machine, pid_t pid, int number)
 
 void machine_signal_all(struct machine *machine, int number)
 {
-    for (const struct os_process *process = machine->processes; process != NULL; process = process->next) {
+    for (const struct os_process *process = machine->processes; process != nullptr; process = process->next) {
         machine_signal(machine, process->pid, number);
     }
 }
@@ -315,10 +315,10 @@ sighandler_t os_signal(int number, sighandler_t handler)
 int os_sigprocmask(int how, const sigset_t *set, sigset_t *before)
 {
     sigset_t *blocked = &os.process->blocked;
-    if (before != NULL) {
+    if (before != nullptr) {
         *before = *blocked;
     }
-    for (int number = 1; set != NULL && number < SIGRTMIN; number++) {
+    for (int number = 1; set != nullptr && number < SIGRTMIN; number++) {
         bool is_named = sigismember(set, number) == 1;
         if (is_named || how == SIG_SETMASK) {
             (void)(is_named && how != SIG_UNBLOCK ? sigaddset : sigdelset)(blocked, number);
@@ -378,7 +378,7 @@ int os_prctl(int option, ...)
 
 bool os_tree_each_process(void (*each)(void *context, int pid), void *context)
 {
-    for (const struct os_process *process = os.process->machine->processes; process != NULL; process = process->next) {
+    for (const struct os_process *process = os.process->machine->processes; process != nullptr; process = process->next) {
         each(context, process->pid);
     }
     return true;
@@ -386,21 +386,21 @@ bool os_tree_each_process(void (*each)(void *context, int pid), void *context)
 
 pid_t os_tree_group_of(pid_t pid)
 {
-    return process_find(os.process->machine, pid) != NULL ? pid : -1;
+    return process_find(os.process->machine, pid) != nullptr ? pid : -1;
 }
 
 pid_t os_tree_parent_of(pid_t pid, char name[TREE_NAME_BYTES])
 {
     const struct os_process *process = process_find(os.process->machine, pid);
-    (void)snprintf(name, TREE_NAME_BYTES, "%s", process != NULL ? "baton" : "");
-    return process != NULL ? process->parent : 0;
+    (void)snprintf(name, TREE_NAME_BYTES, "%s", process != nullptr ? "baton" : "");
+    return process != nullptr ? process->parent : 0;
 }
 
 pid_t machine_find_run(const struct machine *machine, uint64_t draw)
 {
     pid_t found = 0;
     uint64_t count = 0;
-    for (const struct os_process *process = machine->processes; process != NULL; process = process->next) {
+    for (const struct os_process *process = machine->processes; process != nullptr; process = process->next) {
         if (process->is_run && !process->has_exited && draw % ++count == 0) {
             found = process->pid;
         }
@@ -416,7 +416,7 @@ void machine_power_on(struct machine *machine)
     machine->boots++;
     machine->booted_ns = os_now_ns();
     (void)snprintf(machine->boot_id, sizeof machine->boot_id, "%s-%u", machine->name, (unsigned)machine->boots);
-    if (machine->power_changed != NULL) {
+    if (machine->power_changed != nullptr) {
         machine->power_changed(machine);
     }
 }
@@ -425,10 +425,10 @@ void machine_power_off(struct machine *machine)
 {
     machine->is_on = false;
     machine->is_frozen = false;
-    if (machine->power_changed != NULL) {
+    if (machine->power_changed != nullptr) {
         machine->power_changed(machine);
     }
-    for (struct os_process *process = machine->processes; process != NULL;) {
+    for (struct os_process *process = machine->processes; process != nullptr;) {
         if (process->has_exited) {
             process = process->next;
         } else {
@@ -441,7 +441,7 @@ void machine_power_off(struct machine *machine)
 void machine_freeze(struct machine *machine, bool is_frozen)
 {
     machine->is_frozen = is_frozen;
-    for (struct os_process *process = machine->processes; !is_frozen && process != NULL; process = process->next) {
+    for (struct os_process *process = machine->processes; !is_frozen && process != nullptr; process = process->next) {
         threads_thaw(process);
     }
 }

@@ -98,8 +98,8 @@ static int locals_find(struct dl_phdr_info *info, size_t size, void *context)
 
 void threads_open(void)
 {
-    (void)dl_iterate_phdr(locals_find, NULL);
-    CHECK(scheduler.locals != NULL && scheduler.locals_bytes <= LOCALS_BYTES);
+    (void)dl_iterate_phdr(locals_find, nullptr);
+    CHECK(scheduler.locals != nullptr && scheduler.locals_bytes <= LOCALS_BYTES);
     memcpy(scheduler.first_locals, scheduler.locals, scheduler.locals_bytes);
     scheduler.first_globals = os_allocate(globals_bytes());
     globals_copy(scheduler.first_globals, (void *)__start_process_data);
@@ -121,7 +121,7 @@ static void thread_recycle(struct os_thread *thread)
 
 static void thread_main(void);
 
-static _Noreturn void thread_jump(struct os_thread *thread)
+[[noreturn]] static void thread_jump(struct os_thread *thread)
 {
     static ucontext_t start;
     if (thread->has_started) {
@@ -142,7 +142,7 @@ static void thread_switch_to(struct os_thread *thread)
         __sanitizer_start_switch_fiber(&scheduler.fake_stack, thread->stack, STACK_BYTES);
         thread_jump(thread);
     }
-    __sanitizer_finish_switch_fiber(scheduler.fake_stack, NULL, NULL);
+    __sanitizer_finish_switch_fiber(scheduler.fake_stack, nullptr, nullptr);
 }
 
 static void thread_enter(struct os_thread *thread)
@@ -158,8 +158,8 @@ static void thread_enter(struct os_thread *thread)
     os.process = process;
     scheduler.running = thread;
     thread_switch_to(thread);
-    scheduler.running = NULL;
-    os.process = NULL;
+    scheduler.running = nullptr;
+    os.process = nullptr;
     environ = environment;
     stdout = streams[0];
     stderr = streams[1];
@@ -171,19 +171,19 @@ static void thread_yield(void)
 {
     int error = errno;
     if (_setjmp(scheduler.running->registers) == 0) {
-        __sanitizer_start_switch_fiber(scheduler.running->has_ended ? NULL : &scheduler.running->fake_stack,
+        __sanitizer_start_switch_fiber(scheduler.running->has_ended ? nullptr : &scheduler.running->fake_stack,
                                        scheduler.stack, scheduler.stack_bytes);
         _longjmp(scheduler.registers, 1);
     }
-    __sanitizer_finish_switch_fiber(scheduler.running->fake_stack, NULL, NULL);
+    __sanitizer_finish_switch_fiber(scheduler.running->fake_stack, nullptr, nullptr);
     errno = error;
 }
 
 static void thread_resume(void *arg)
 {
     struct os_thread *thread = arg;
-    thread->event = NULL;
-    thread->is_ready = NULL;
+    thread->event = nullptr;
+    thread->is_ready = nullptr;
     thread->is_due = thread->process->machine->is_frozen;
     if (thread->is_due) {
         return;
@@ -204,8 +204,8 @@ static void thread_resume_after(struct os_thread *thread, uint64_t delay_ns)
 void thread_wait(bool (*is_ready)(void *context), void *context, uint64_t timeout_ns)
 {
     struct os_thread *thread = scheduler.running;
-    bool is_over = is_ready != NULL && is_ready(context);
-    thread->is_ready = is_over ? NULL : is_ready;
+    bool is_over = is_ready != nullptr && is_ready(context);
+    thread->is_ready = is_over ? nullptr : is_ready;
     thread->wait_context = context;
     if (is_over || timeout_ns != FOREVER) {
         thread_resume_after(thread, is_over ? 0 : timeout_ns);
@@ -215,10 +215,10 @@ void thread_wait(bool (*is_ready)(void *context), void *context, uint64_t timeou
 
 void machine_notify(struct machine *machine)
 {
-    for (struct os_process *process = machine->processes; process != NULL; process = process->next) {
-        for (struct os_thread *thread = process->threads; thread != NULL; thread = thread->next) {
-            if (thread->is_ready != NULL && thread->is_ready(thread->wait_context)) {
-                thread->is_ready = NULL;
+    for (struct os_process *process = machine->processes; process != nullptr; process = process->next) {
+        for (struct os_thread *thread = process->threads; thread != nullptr; thread = thread->next) {
+            if (thread->is_ready != nullptr && thread->is_ready(thread->wait_context)) {
+                thread->is_ready = nullptr;
                 thread_resume_after(thread, 0);
             }
         }
@@ -227,7 +227,7 @@ void machine_notify(struct machine *machine)
 
 /* ---- starting and ending ---- */
 
-_Noreturn void thread_leave(void)
+[[noreturn]] void thread_leave(void)
 {
     thread_yield();
     abort();
@@ -236,7 +236,7 @@ _Noreturn void thread_leave(void)
 static void thread_main(void)
 {
     struct os_thread *thread = scheduler.running;
-    __sanitizer_finish_switch_fiber(NULL, &scheduler.stack, &scheduler.stack_bytes);
+    __sanitizer_finish_switch_fiber(nullptr, &scheduler.stack, &scheduler.stack_bytes);
     (void)thread->run(thread->context);
     thread->has_ended = true;
     machine_notify(thread->process->machine);
@@ -246,13 +246,13 @@ static void thread_main(void)
 static struct os_thread *thread_allocate(void)
 {
     struct os_thread *thread = scheduler.pool;
-    if (thread != NULL) {
+    if (thread != nullptr) {
         scheduler.pool = thread->next;
         ASAN_UNPOISON_MEMORY_REGION(thread->stack, STACK_BYTES);
         *thread = (struct os_thread){.stack = thread->stack};
         return thread;
     }
-    char *memory = mmap(NULL, GUARD_BYTES + STACK_BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    char *memory = mmap(nullptr, GUARD_BYTES + STACK_BYTES, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     CHECK(memory != MAP_FAILED && mprotect(memory, GUARD_BYTES, PROT_NONE) == 0);
     thread = os_allocate(sizeof *thread);
     thread->stack = memory + GUARD_BYTES;
@@ -262,7 +262,7 @@ static struct os_thread *thread_allocate(void)
 struct os_thread *thread_start(struct os_process *process, void *(*run)(void *context), void *context)
 {
     struct os_thread *thread = thread_allocate();
-    if (process->globals == NULL) {
+    if (process->globals == nullptr) {
         process->globals = os_allocate(globals_bytes());
         memcpy(process->globals, scheduler.first_globals, globals_bytes());
     }
@@ -278,7 +278,7 @@ struct os_thread *thread_start(struct os_process *process, void *(*run)(void *co
 
 void threads_thaw(struct os_process *process)
 {
-    for (struct os_thread *thread = process->threads; thread != NULL; thread = thread->next) {
+    for (struct os_thread *thread = process->threads; thread != nullptr; thread = thread->next) {
         if (thread->is_due) {
             thread_resume_after(thread, 0);
         }
@@ -287,11 +287,11 @@ void threads_thaw(struct os_process *process)
 
 void threads_end(struct os_process *process)
 {
-    while (process->threads != NULL) {
+    while (process->threads != nullptr) {
         thread_recycle(process->threads);
     }
     free(process->globals);
-    process->globals = NULL;
+    process->globals = nullptr;
 }
 
 /* ---- pthreads ---- */
@@ -321,7 +321,7 @@ static bool thread_has_ended(void *thread)
 
 int os_pthread_join(pthread_t handle, void **result)
 {
-    CHECK(result == NULL);
+    CHECK(result == nullptr);
     thread_wait(thread_has_ended, (void *)handle, FOREVER);
     thread_recycle((struct os_thread *)handle);
     return 0;
@@ -332,7 +332,7 @@ int os_pthread_join(pthread_t handle, void **result)
 int os_pthread_mutex_lock(pthread_mutex_t *mutex)
 {
     while (pthread_mutex_trylock(mutex) != 0) {
-        thread_wait(NULL, NULL, SIM_MS);
+        thread_wait(nullptr, nullptr, SIM_MS);
     }
     return 0;
 }
@@ -342,7 +342,7 @@ int os_pthread_sigmask(int how, const sigset_t *set, sigset_t *before)
 {
     (void)how;
     (void)set;
-    return before != NULL ? sigemptyset(before) : 0;
+    return before != nullptr ? sigemptyset(before) : 0;
 }
 
 /* ---- clocks and random numbers ---- */
@@ -364,14 +364,14 @@ int os_clock_gettime(clockid_t clock, struct timespec *now)
 time_t os_time(time_t *result)
 {
     struct timespec now;
-    CHECK(result == NULL && os_clock_gettime(CLOCK_REALTIME, &now) == 0);
+    CHECK(result == nullptr && os_clock_gettime(CLOCK_REALTIME, &now) == 0);
     return now.tv_sec;
 }
 
 int os_nanosleep(const struct timespec *span, struct timespec *left)
 {
     (void)left;
-    thread_wait(NULL, NULL, (uint64_t)span->tv_sec * SIM_S + (uint64_t)span->tv_nsec);
+    thread_wait(nullptr, nullptr, (uint64_t)span->tv_sec * SIM_S + (uint64_t)span->tv_nsec);
     return 0;
 }
 

@@ -15,10 +15,10 @@ struct web {
 static short web_events(const struct file *file, const struct os_process *process)
 {
     (void)process;
-    return ((const struct web *)file)->path != NULL ? POLLIN : 0;
+    return ((const struct web *)file)->path != nullptr ? POLLIN : 0;
 }
 
-static const struct file_kind web_kind = {web_events, NULL};
+static const struct file_kind web_kind = {web_events, nullptr};
 
 struct web *os_web_open(const struct web_address *address, web_answer *answer, void *context)
 {
@@ -32,8 +32,8 @@ struct web *os_web_open(const struct web_address *address, web_answer *answer, v
 
 void os_web_close(struct web *web)
 {
-    if (web != NULL) {
-        os.process->web = NULL;
+    if (web != nullptr) {
+        os.process->web = nullptr;
         CHECK(os_close(web->fd) == 0);
     }
 }
@@ -46,10 +46,10 @@ int os_web_fd(const struct web *web)
 int os_web_run(struct web *web)
 {
     struct web_page page;
-    if (web->path != NULL) {
+    if (web->path != nullptr) {
         CHECK(web->answer(web->context, web->path, &page));
         *web->body = page.body;
-        web->path = NULL;
+        web->path = nullptr;
     }
     return -1;
 }
@@ -57,7 +57,7 @@ int os_web_run(struct web *web)
 bool machine_request_page(struct machine *machine, pid_t pid, const char *path, char **body)
 {
     const struct os_process *process = process_find(machine, pid);
-    if (process == NULL || process->web == NULL) {
+    if (process == nullptr || process->web == nullptr) {
         return false;
     }
     process->web->path = path;

@@ -10,7 +10,7 @@ static bool is_acknowledged(const char *job)
 {
     const json_t *problems = json_object_get(http("GET /status"), "problems");
     bool is_flagged = json_is_true(json_object_get(json_find(problems, "name", job), "acknowledged"));
-    expect(is_flagged == (json_object_get(http("GET /status/%s", job), "acknowledgement") != NULL));
+    expect(is_flagged == (json_object_get(http("GET /status/%s", job), "acknowledgement") != nullptr));
     expect_int(baton("status %s", job)->exit_code, is_flagged ? 0 : 1);
     expect_int(baton("status")->exit_code, is_flagged ? 0 : 1);
     return is_flagged;

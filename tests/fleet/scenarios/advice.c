@@ -172,7 +172,7 @@ SCENARIO(a_retry_that_was_skipped_is_not_advised_again)
     advance_to("03:01");
     program_install("a", "task", SECOND_MS, 0);
     const char *ids[] = {"halts@a", "continues@a", "plain"};
-    for (size_t i = 0; i < sizeof ids / sizeof ids[0]; i++) {
+    for (size_t i = 0; i < _Countof(ids); i++) {
         program_install("a", "is-holiday", 100, 0);
         baton_ok("trigger %s --wait", ids[i]);
         const char *shown = output_of(baton("status"));
@@ -390,7 +390,7 @@ static void expect_no_trigger_advised_for(int seconds)
         const json_t *problems = json_object_get(http("GET /status"), "problems");
         for (size_t i = 0; i < json_array_size(problems); i++) {
             const json_t *next = json_object_get(json_array_get(problems, i), "next");
-            expect_lacks(next != NULL ? json_dumps(next, 0) : "", "trigger");
+            expect_lacks(next != nullptr ? json_dumps(next, 0) : "", "trigger");
         }
     }
 }

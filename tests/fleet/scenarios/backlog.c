@@ -65,9 +65,9 @@ SCENARIO(two_hosts_keep_the_order_of_a_backlog_that_never_shrinks)
     advance_to("03:03");
     resume_job("sync");
     advance_to("03:33:50");
-    expect_int(execution_count(NULL), 31);
-    for (int i = 0; i < execution_count(NULL); i++) {
-        expect_text(execution_variable(execution(NULL, i), "BATON_OCCURRENCE"), occurrence_of(format("03:%02d", i)));
+    expect_int(execution_count(nullptr), 31);
+    for (int i = 0; i < execution_count(nullptr); i++) {
+        expect_text(execution_variable(execution(nullptr, i), "BATON_OCCURRENCE"), occurrence_of(format("03:%02d", i)));
     }
 }
 
@@ -79,10 +79,10 @@ SCENARIO(beyond_16_pending_firings_the_oldest_is_dropped)
     expect_contains(warnings_of(a), occurrence_of("03:05"));
     resume_job("sync");
     advance_to("04:28");
-    expect_int(execution_count(NULL), 16);
-    for (int i = 0; i < execution_count(NULL); i++) {
+    expect_int(execution_count(nullptr), 16);
+    for (int i = 0; i < execution_count(nullptr); i++) {
         int minutes = 10 + 5 * i;
-        expect_text(execution_variable(execution(NULL, i), "BATON_OCCURRENCE"),
+        expect_text(execution_variable(execution(nullptr, i), "BATON_OCCURRENCE"),
                     occurrence_of(format("%02d:%02d", 3 + minutes / 60, minutes % 60)));
     }
 }

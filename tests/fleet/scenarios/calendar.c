@@ -95,7 +95,7 @@ SCENARIO(next_warns_of_a_round_that_exceeds_its_window)
     expect_contains(output_of(next), "-\ta\t-\tstage not known yet\n");
     expect_contains(errors_of(next), "needs 70m with parallel 2, which exceeds its window of 1h");
     baton_ok("drain e");
-    expect_json(json_loads(baton_ok("next patch --json"), 0, NULL),
+    expect_json(json_loads(baton_ok("next patch --json"), 0, nullptr),
                 "{'round': {'duration_ms': 2700000, 'exceeds_window': false}}");
 }
 
@@ -105,7 +105,7 @@ SCENARIO(the_list_of_next_allows_for_a_percentage_in_parallel)
         agent_start(format("%c", name), PATCH(NIGHTLY ", parallel: 50%"));
     }
     advance_to("03:10");
-    const json_t *firing = json_array_get(json_object_get(json_loads(baton_ok("next --json"), 0, NULL), "firings"), 0);
+    const json_t *firing = json_array_get(json_object_get(json_loads(baton_ok("next --json"), 0, nullptr), "firings"), 0);
     expect_between(json_integer_value(json_object_get(firing, "round_duration_ms")), 120000, 125000);
 }
 
@@ -117,17 +117,17 @@ SCENARIO(next_counts_the_slots_and_pauses_of_each_group)
     agent_start("b1", RACK("b"));
     agent_start("b2", RACK("b"));
     struct process *next = baton("next patch --json");
-    expect_json(json_loads(output_of(next), 0, NULL), "{'round': {'parallel': 2, 'duration_ms': 160000}}");
+    expect_json(json_loads(output_of(next), 0, nullptr), "{'round': {'parallel': 2, 'duration_ms': 160000}}");
     expect_contains(errors_of(baton("next patch")), "raise window or the slots of its groups");
     baton_ok("group set a --slots 2");
-    expect_json(json_loads(baton_ok("next patch --json"), 0, NULL),
+    expect_json(json_loads(baton_ok("next patch --json"), 0, nullptr),
                 "{'round': {'parallel': 3, 'duration_ms': 160000}}");
     baton_ok("group set b --slots 2");
-    expect_json(json_loads(baton_ok("next patch --json"), 0, NULL), "{'round': {'parallel': 4, 'duration_ms': 60000}}");
+    expect_json(json_loads(baton_ok("next patch --json"), 0, nullptr), "{'round': {'parallel': 4, 'duration_ms': 60000}}");
     baton_ok("group set b --slots 1");
     advance_to("04:10");
-    expect_int(execution_count(NULL), 3); /* as the warning said */
-    const json_t *firing = json_array_get(json_object_get(json_loads(baton_ok("next --json"), 0, NULL), "firings"), 0);
+    expect_int(execution_count(nullptr), 3); /* as the warning said */
+    const json_t *firing = json_array_get(json_object_get(json_loads(baton_ok("next --json"), 0, nullptr), "firings"), 0);
     expect_between(json_integer_value(json_object_get(firing, "round_duration_ms")), 160000, 165000);
 }
 
@@ -145,7 +145,7 @@ SCENARIO(next_knows_which_hosts_outlast_a_pause)
                 {"narrow", ", window: 320s", false},
                 {"skips", ", window: 1h, if_blocked: skip", false},
                 {"mixed", ", wait: 10m", false}};
-    enum { JOBS = sizeof jobs / sizeof jobs[0] };
+    enum { JOBS = _Countof(jobs) };
     const char *yaml = "defaults: {hosts: each, shell: work 1s}\njobs:\n";
     for (size_t i = 0; i < JOBS; i++) {
         yaml = format("%s- {job: %s, " NIGHTLY "%s}\n", yaml, jobs[i].job, jobs[i].keys);
@@ -169,7 +169,7 @@ SCENARIO(next_counts_a_pause_that_interrupts_the_round)
     }
     baton_ok("drain h1 --until 2027-03-01T04:00:30Z");
     baton_ok("pause patch --from 2027-03-01T04:01:30Z --until 2027-03-01T04:10:00Z");
-    expect_json(json_loads(baton_ok("next patch --json"), 0, NULL),
+    expect_json(json_loads(baton_ok("next patch --json"), 0, nullptr),
                 "{'round': {'duration_ms': 660000, 'hosts': [{'host': 'h2'}, {'host': 'h1'}, {'host': 'h3'}]}}");
     advance_to("04:12");
     expect_runs("patch@h2 04:00 on h2 at 04:00", "patch@h1 04:00 on h1 next",

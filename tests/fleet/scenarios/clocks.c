@@ -13,8 +13,8 @@ static void set_clock(const char *name, const char *time)
 static int run_count(const char *schedule, const char *occurrence)
 {
     int count = 0;
-    for (int i = 0; i < execution_count(NULL); i++) {
-        const struct execution *run = execution(NULL, i);
+    for (int i = 0; i < execution_count(nullptr); i++) {
+        const struct execution *run = execution(nullptr, i);
         count += strcmp(execution_variable(run, "BATON_SCHEDULE"), schedule) == 0 &&
                  strcmp(execution_variable(run, "BATON_OCCURRENCE"), occurrence) == 0;
     }
@@ -42,7 +42,7 @@ SCENARIO(three_agents_whose_clocks_differ_run_each_firing_once)
             expect_int(run_count(format("job-%d", job), occurrence_of(format("03:%02d", minute))), 1);
         }
     }
-    expect_int(execution_count(NULL), JOBS * MINUTES);
+    expect_int(execution_count(nullptr), JOBS * MINUTES);
 }
 
 SCENARIO(the_fastest_clock_does_not_win_every_firing)
@@ -57,12 +57,12 @@ SCENARIO(the_fastest_clock_does_not_win_every_firing)
         agent_start(format("host-%d", i), yaml);
     }
     advance_to("03:05");
-    expect_int(execution_count(NULL), FIRINGS);
+    expect_int(execution_count(nullptr), FIRINGS);
     for (int i = 0; i < HOSTS; i++) {
         const char *name = format("host-%d", i);
         int share = 0;
-        for (int run = 0; run < execution_count(NULL); run++) {
-            share += strcmp(execution(NULL, run)->host, name) == 0;
+        for (int run = 0; run < execution_count(nullptr); run++) {
+            share += strcmp(execution(nullptr, run)->host, name) == 0;
         }
         expect_between(share, FIRINGS / 20, FIRINGS * 2 / 5);
     }
@@ -128,15 +128,15 @@ SCENARIO(firings_are_named_across_changes_of_daylight_saving_time)
         {"00:30:05+244d", "00:30+244d", true},
         {"01:30:05+244d", "00:30+244d", false}, /* 02:30 for the second time */
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        int before = execution_count(NULL);
+    for (size_t i = 0; i < _Countof(rows); i++) {
+        int before = execution_count(nullptr);
         set_clock("office", rows[i].now);
         struct process *run = baton("TZ=Europe/Berlin run backup --cron '30 2 * * *' -- work 1s");
         expect_int(run->exit_code, 0);
         expect_text(json_text(status_file_of(run), "occurrence"), occurrence_of(rows[i].firing));
-        expect_int(execution_count(NULL) - before, rows[i].runs);
+        expect_int(execution_count(nullptr) - before, rows[i].runs);
     }
-    expect_text(execution_variable(execution(NULL, 3), "BATON_OCCURRENCE"), occurrence_of("00:30+244d"));
+    expect_text(execution_variable(execution(nullptr, 3), "BATON_OCCURRENCE"), occurrence_of("00:30+244d"));
 }
 
 /* ---- updates of tzdata ---- */

@@ -91,7 +91,7 @@ SCENARIO(jobs_that_wait_leave_their_limit_to_others)
     expect_contains(log_of(a), format("schedule=queued occurrence=%s reason=hosts_busy", occurrence_of("03:00")));
     expect_runs("backup 03:00 on a at 03:05..03:05:13");
     advance_to("03:40");
-    if (strcmp(execution_variable(execution(NULL, 1), "BATON_SCHEDULE"), "queued") == 0) {
+    if (strcmp(execution_variable(execution(nullptr, 1), "BATON_SCHEDULE"), "queued") == 0) {
         expect_runs("backup 03:00 on a at 03:05..03:05:13", "queued 03:00 on a next", "vacuum 03:00 on a next");
     } else {
         expect_runs("backup 03:00 on a at 03:05..03:05:13", "vacuum 03:00 on a next", "queued 03:00 on a next");

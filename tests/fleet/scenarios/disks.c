@@ -23,7 +23,7 @@ static void expect_that_tick_runs_without(const struct agent *agent, const char 
     advance_to("03:06");
     expect_int(execution_count("tick"), 1);
     expect_time(execution("tick", 0)->started_ms, "03:05");
-    host("a")->hung_path = NULL;
+    host("a")->hung_path = nullptr;
 }
 
 SCENARIO(a_watched_file_that_hangs_is_reloaded_when_it_is_back)
@@ -33,7 +33,7 @@ SCENARIO(a_watched_file_that_hangs_is_reloaded_when_it_is_back)
     expect_that_tick_runs_without(a, a->path);
     expect_int(count_of(warnings_of(a), "file access hangs"), 1);
     advance_by(10 * SECOND_MS);
-    expect(timetable_of("added") != NULL);
+    expect(timetable_of("added") != nullptr);
 }
 
 SCENARIO(a_reload_that_hangs_is_followed_by_the_next)
@@ -104,6 +104,6 @@ SCENARIO(state_files_are_written_again_once_that_is_possible)
     agent_launch(a);
     advance_to("03:04");
     expect_no_runs();
-    expect(timetable_of("brief") == NULL);
+    expect(timetable_of("brief") == nullptr);
     expect(access(format("%s/given-up-main.json", a->directory), F_OK) == 0);
 }

@@ -16,7 +16,7 @@ SCENARIO(a_drain_only_delays_a_firing_that_waits_for_a_parent_a_group_or_a_retry
     agent_stop(agent);
     agent_launch(agent);
     advance_to("03:15");
-    expect_int(execution_count(NULL), 2);
+    expect_int(execution_count(nullptr), 2);
     baton_ok("undrain b");
     advance_to("03:17");
     expect_text(attempts_of("upload"), "b succeeded");

@@ -67,14 +67,14 @@ SCENARIO(a_wrong_file_changes_nothing_and_a_removed_job_runs_on)
     agent_reload(a, OLD_JOB "- {schedule: new, every: 5m, timezone: Europe/Berlln, shell: work 1m}");
     expect_contains(log_of(a), "configuration rejected, keeping the previous one");
     expect_contains(log_of(a), format("%s:3: timezone: there is no time zone", a->path));
-    expect_json(health_of(a, NULL), "{'status': 'degraded', 'jobs': [{'schedule': 'old'}]}");
+    expect_json(health_of(a, nullptr), "{'status': 'degraded', 'jobs': [{'schedule': 'old'}]}");
     expect_contains(page_of(a, "/metrics"), "\nbaton_agent_config_last_reload_successful 0\n");
     advance_to("03:07");
     agent_reload(a, "jobs: [{schedule: new, every: 5m, shell: work 1m}]");
     advance_to("03:12");
     expect_runs("old 03:00 on a at 03:00", "new 03:10 on a at 03:10");
     expect_json(health_of(a, "old"), "{'state': 'running'}");
-    expect_json(health_of(a, NULL), "{'status': 'ok'}");
+    expect_json(health_of(a, nullptr), "{'status': 'ok'}");
     agent_stop(a);
     expect_json(lock_of("old"), "{'held': false}");
 }

@@ -72,7 +72,7 @@ SCENARIO(a_grown_lock_ends_before_the_next_firing)
     advance_to("03:00");
     baton_start("a", "run run --every 15m -- work 1h");
     advance_to("03:28");
-    for (size_t i = 0; i < sizeof jobs / sizeof jobs[0]; i++) {
+    for (size_t i = 0; i < _Countof(jobs); i++) {
         expect_between(number_of(jobs[i], "remaining_ms"), 100 * SECOND_MS, 110 * SECOND_MS);
     }
 }

@@ -56,7 +56,7 @@ SCENARIO(a_purge_removes_a_halted_job_with_its_former_hosts)
     peer_release("patch@eu", peer_acquire("patch@eu", ""), "succeeded");
     baton_ok("ack patch --reason retired");
     baton_ok("schedule rm patch --purge");
-    expect(http("GET /status/patch") == NULL);
+    expect(http("GET /status/patch") == nullptr);
     expect_int(http_status("DELETE /schedules/patch/ack"), 404);
     expect_int(count_of(baton_ok("history --actions"), "purged"), 1);
     expect_lacks(baton_ok("history patch"), "failed");

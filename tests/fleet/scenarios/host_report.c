@@ -65,7 +65,7 @@ SCENARIO(a_success_and_a_reboot_outlive_their_records_and_restarts)
 
     agent_reload(a, "jobs: [{job: patch, every: 10s, hosts: each, shell: fail 1s}]");
     advance_to("04:10");
-    expect(firing_of("patch@a", "03:00") == NULL);
+    expect(firing_of("patch@a", "03:00") == nullptr);
     agent_stop(a);
     node_kill(0);
     node_start(0);
@@ -107,7 +107,7 @@ SCENARIO(the_report_has_hosts_without_an_agent_and_explains_other_names)
     baton_start("a", "run patch --each-host --cron '* * * * *' -- work 1s");
     baton_start("a", "run backup --ttl 1m -- work 1s");
     advance_by(20 * SECOND_MS);
-    expect_json(json_loads(baton_ok("report --json"), 0, NULL),
+    expect_json(json_loads(baton_ok("report --json"), 0, nullptr),
                 "{'rows': [{'job': 'patch', 'host': 'a', 'agent': null, 'last_result': {'state': 'succeeded'}}]}");
     const struct process *mistyped = baton("report patch patchx");
     expect_int(mistyped->exit_code, 1);

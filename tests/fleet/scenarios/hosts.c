@@ -42,8 +42,8 @@ SCENARIO_WITH_NODES(an_agent_without_jobs_is_up_until_it_stops, 3)
 static void expect_problem_of_host(const char *name, bool is_expected)
 {
     const json_t *problem = json_find(json_object_get(http("GET /status"), "problems"), "name", name);
-    expect_int(problem != NULL, is_expected);
-    expect_int(strstr(leader_metrics(), format("host=\"%s\"", name)) != NULL, is_expected);
+    expect_int(problem != nullptr, is_expected);
+    expect_int(strstr(leader_metrics(), format("host=\"%s\"", name)) != nullptr, is_expected);
 }
 
 SCENARIO(an_idle_host_is_no_problem_while_it_is_down_or_afterwards)
@@ -77,12 +77,12 @@ SCENARIO(a_down_host_without_jobs_is_a_problem_if_something_depends_on_it)
     const json_t *turn =
         http("POST /locks/patch@rolling {'holder': 'rolling', 'ttl_ms': 60000, 'constraints': {'job': 'patch'}}");
     peer_release("patch@rolling", json_integer_value(json_object_get(turn, "token")), "succeeded");
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+    for (size_t i = 0; i < _Countof(names); i++) {
         http("POST /heartbeats {'host': '%s', 'agent': 'main', 'jobs': []%s}", names[i], details[i]);
     }
     advance_by(2 * MINUTE_MS);
     expect_problem_of_host("with-node", true);
-    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+    for (size_t i = 0; i < _Countof(names); i++) {
         expect_problem_of_host(names[i], true);
     }
 }
@@ -129,7 +129,7 @@ SCENARIO(host_rm_says_that_a_host_remains_until_its_last_agent_is_down)
     expect_contains(errors_of(refused), "counts as up for 30s");
     advance_by(MINUTE_MS);
     expect_text(errors_of(baton("host rm a")), "");
-    expect(host_record("a") == NULL);
+    expect(host_record("a") == nullptr);
 }
 
 SCENARIO(two_agents_with_the_same_name_and_different_jobs_log_a_warning)
@@ -217,7 +217,7 @@ SCENARIO(a_host_is_drained_and_stopped_without_losing_a_firing)
     advance_to("03:22");
     expect_runs("backup trigger on old at 03:00", "backup trigger on new at 03:11");
     expect_firing("backup", first, "{'state': 'succeeded', 'holder': 'old'}");
-    expect_firing("backup", json_text(json_loads(output_of(trigger), 0, NULL), "occurrence"),
+    expect_firing("backup", json_text(json_loads(output_of(trigger), 0, nullptr), "occurrence"),
                   "{'state': 'succeeded', 'holder': 'new'}");
 }
 
@@ -236,7 +236,7 @@ SCENARIO_WITH_NODES(a_drain_waits_through_a_leader_change, 3)
     expect_contains(errors_of(acquire), "reboot");
     expect_lacks(errors_of(acquire), "unfreeze");
     const char *hosts = baton_ok("hosts");
-    expect_contains(hosts, format("db-1\tup\t%s\t%s\t2\t", "yes", json_text(health_of(agent, NULL), "version")));
+    expect_contains(hosts, format("db-1\tup\t%s\t%s\t2\t", "yes", json_text(health_of(agent, nullptr), "version")));
     expect_contains(hosts, "\tbackup\treport");
     expect_contains(baton_ok("hosts db-1"), "cannot start\treport, there is no such program");
     expect_contains(baton_ok("status"), "; 1 host drained; cluster ok");

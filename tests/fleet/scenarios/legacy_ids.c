@@ -39,7 +39,7 @@ SCENARIO(a_new_agent_joins_the_id_of_an_old_one)
     agent_stop(old);
     advance_to("04:05");
     expect_runs(LEGACY " 03:00 on any at 03:00", LEGACY " 04:00 on a at 04:00");
-    expect(timetable_of(ID) == NULL);
+    expect(timetable_of(ID) == nullptr);
     expect_json(http("GET /status"), "{'problems': []}");
 }
 

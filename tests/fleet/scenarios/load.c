@@ -14,8 +14,8 @@ static const char *many_jobs(const char *head, int count)
 static int batch_size(int index)
 {
     char *rest = format("%s", proxy_log());
-    for (const char *line; (line = strsep(&rest, "\n")) != NULL;) {
-        if (strstr(line, "{\"locks\":[") != NULL && index-- == 0) {
+    for (const char *line; (line = strsep(&rest, "\n")) != nullptr;) {
+        if (strstr(line, "{\"locks\":[") != nullptr && index-- == 0) {
             return count_of(line, "\"idempotency_key\"");
         }
     }
@@ -27,7 +27,7 @@ static void expect_one_run_each(int count)
     for (int i = 0; i < count; i++) {
         expect_text(attempts_of(format("job-%d", i)), "a succeeded");
     }
-    expect_int(execution_count(NULL), count);
+    expect_int(execution_count(nullptr), count);
 }
 
 /* An agent that starts after the instant has no random delay left, so all of its firings are due together. The
@@ -61,10 +61,10 @@ SCENARIO(a_starting_agent_declares_the_jobs_with_the_newest_late_firings_first)
     advance_to("04:01");
     const char *rest = proxy_log();
     static const char *const order[] = {"newer", "older", "oldest", "job-0", "job-1"};
-    for (size_t i = 0; rest != NULL && i < sizeof order / sizeof *order; i++) {
+    for (size_t i = 0; rest != nullptr && i < _Countof(order); i++) {
         rest = strstr(rest, format("PUT /schedules/%s/timetable", order[i]));
     }
-    expect(rest != NULL);
+    expect(rest != nullptr);
     expect_int(execution_count("work"), 2);
 }
 
@@ -75,7 +75,7 @@ SCENARIO(jobs_that_start_together_each_run_once)
     agent_start("a", many_jobs("defaults: {shell: work 10s}\njobs:\n", JOBS));
     advance_to("03:00:15");
     expect_one_run_each(JOBS);
-    expect_time(execution(NULL, JOBS - 1)->started_ms, "03:00");
+    expect_time(execution(nullptr, JOBS - 1)->started_ms, "03:00");
 }
 
 /* Without that throttling, the agent would start a new process for each lapsed grant, and the overloaded host would

@@ -35,7 +35,7 @@ static void expect_no_alert_and_normal_runs_at_four(void)
     baton_ok("status");
     expect_int(execution_count("work"), 7);
     const char *schedules[] = {"db.backup", "db.vacuum", "db.report", "db.patch@a", "db.compact@b"};
-    for (size_t i = 0; i < sizeof schedules / sizeof *schedules; i++) {
+    for (size_t i = 0; i < _Countof(schedules); i++) {
         expect_firing(schedules[i], "03:00", PAUSED);
     }
 }
@@ -238,7 +238,7 @@ static void keep_hosts_of_paused_parent_off(const char *parent_keys)
     agent_stop(agent);
     advance_to("03:20");
     const char *schedules[] = {"copy", "vacuum@a"};
-    for (size_t i = 0; i < sizeof schedules / sizeof *schedules; i++) {
+    for (size_t i = 0; i < _Countof(schedules); i++) {
         expect_firing(schedules[i], "03:00", "{'pending_reason': 'frozen', 'message': 'dump was paused'}");
     }
     expect_firing("archive", "03:00", PAUSED);

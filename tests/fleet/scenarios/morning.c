@@ -23,12 +23,12 @@ static const char *expect_status(int exit_code, const char *summary)
     char *rest = format("%s", output_of(status));
     expect_int(status->exit_code, exit_code);
     expect_text(strsep(&rest, "\n"), summary);
-    return rest != NULL ? rest : "";
+    return rest != nullptr ? rest : "";
 }
 
 static void expect_line(char **lines, const char *name, const char *state, const char *cause)
 {
-    const char *line = *lines != NULL ? strsep(lines, "\n") : "";
+    const char *line = *lines != nullptr ? strsep(lines, "\n") : "";
     expect_contains(line, format("\t%s\t%s\t", name, state));
     expect_contains(line, cause);
 }
@@ -105,7 +105,7 @@ static void a_busy_host_is_drained_and_stopped(struct agent **agents)
         expect_json(http("GET /schedules/chore-%02d/firings", i),
                     format("{'firings': [%s, %s, %s]}", once, once, once));
     }
-    const json_t *hosts = json_object_get(json_loads(baton_ok("hosts --json"), 0, NULL), "hosts");
+    const json_t *hosts = json_object_get(json_loads(baton_ok("hosts --json"), 0, nullptr), "hosts");
     for (int i = 0; i < HOSTS; i++) {
         expect_text(json_text(json_find(hosts, "name", agents[i]->host), "state"),
                     agents[i] == busy ? "stopped" : "up");

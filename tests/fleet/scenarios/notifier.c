@@ -138,14 +138,14 @@ SCENARIO(failed_delivery_stops_all_pings_and_is_a_problem_also_after_a_takeover)
     webhook_respond(403);
     peer_fails("backup");
     advance_by(4 * MINUTE_MS);
-    expect(problem_of("undelivered") == NULL);
+    expect(problem_of("undelivered") == nullptr);
     process_signal(first, SIGKILL);
     advance_by(2 * MINUTE_MS);
     expect_contains(json_text(problem_of("undelivered"), "text"), "webhook: HTTP status 403");
     expect_int(count_pings_within(3), 0);
     webhook_respond(200);
     advance_by(MINUTE_MS);
-    expect(problem_of("undelivered") == NULL);
+    expect(problem_of("undelivered") == nullptr);
     expect_text(webhook_changes(), "backup failing");
     expect_lacks(json_dumps(webhook_message("backup", "failing"), 0), "can't be delivered");
     expect_int(count_pings_within(2), 4);
@@ -165,7 +165,7 @@ SCENARIO(a_refusing_receiver_is_broken_until_a_delivery_succeeds)
     expect_int(count_pings_within(3), 0);
     webhook_respond(200);
     advance_by(2 * MINUTE_MS);
-    expect(problem_of("undelivered") == NULL);
+    expect(problem_of("undelivered") == nullptr);
     expect_int(count_pings_within(2), 2);
 }
 
@@ -180,7 +180,7 @@ SCENARIO(a_receiver_that_is_repaired_after_its_message_became_obsolete_is_no_pro
     advance_by(SECOND_MS * 5);
     webhook_respond(200);
     expect_int(count_pings_within(10), 10);
-    expect(problem_of("undelivered") == NULL);
+    expect(problem_of("undelivered") == nullptr);
     expect_text(webhook_changes(), "baton ok");
 }
 
@@ -240,7 +240,7 @@ SCENARIO(a_lock_that_is_held_without_work_stops_the_pings_and_is_a_problem)
     expect_int(webhook_pings(), 0);
     expect_contains(json_text(problem_of("notifier_down"), "text"), "although web-1 holds its lock");
     expect_int(count_pings_within(1), 1);
-    expect(problem_of("notifier_down") == NULL);
+    expect(problem_of("notifier_down") == nullptr);
 }
 
 SCENARIO(a_timetable_on_a_notifier_neither_lifts_the_ttl_limit_nor_hides_its_silence)
@@ -253,7 +253,7 @@ SCENARIO(a_timetable_on_a_notifier_neither_lifts_the_ttl_limit_nor_hides_its_sil
     json_t *grant = http("POST /locks/baton.notify {'holder': 'web-1', 'ttl_ms': 604800000}");
     expect_json(grant, "{'ttl_ms': 30000}"); /* the requested TTL is cut to a job's default margin */
     advance_by(3 * MINUTE_MS);
-    expect(problem_of("notifier_down") != NULL);
+    expect(problem_of("notifier_down") != nullptr);
 }
 
 SCENARIO(a_notifier_that_was_stopped_is_a_problem_until_it_is_retired)
@@ -263,11 +263,11 @@ SCENARIO(a_notifier_that_was_stopped_is_a_problem_until_it_is_retired)
     advance_by(MINUTE_MS);
     process_signal(first, SIGTERM);
     advance_by(MINUTE_MS);
-    expect(problem_of("notifier_down") == NULL);
+    expect(problem_of("notifier_down") == nullptr);
     advance_by(2 * MINUTE_MS);
     expect_contains(json_text(problem_of("notifier_down"), "alternative"), "baton schedule rm baton.notify --purge");
     baton_ok("schedule rm baton.notify --purge");
-    expect(problem_of("notifier_down") == NULL);
+    expect(problem_of("notifier_down") == nullptr);
 }
 
 #define JOB(name_) "{job: " name_ ", " NIGHTLY ", shell: work 1m}"

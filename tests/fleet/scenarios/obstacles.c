@@ -74,20 +74,20 @@ static const char *cell_render(const struct cell *cell, const char *more_keys)
 static void start_agent(const struct obstacle *obstacle)
 {
     const char *yaml = format("limits: {heavy: 1}\njobs:\n- {job: parent, " NIGHTLY ", shell: work 1s}\n%s",
-                              obstacle->other_jobs != NULL ? obstacle->other_jobs : "");
+                              obstacle->other_jobs != nullptr ? obstacle->other_jobs : "");
     for (struct cell *cell = cells; cell < cells + CELLS; cell++) {
         cell->kind = (enum kind)((cell - cells) % KINDS);
         cell->attempt = (enum attempt)((cell - cells) / KINDS);
         cell->job = format("%s.%s", cell->attempt == RETRY ? "retry" : "first", kinds[cell->kind].name);
         cell->schedule = format("%s%s", cell->job, cell->kind == ROLLING ? "@a" : "");
-        yaml = format("%s%s", yaml, cell_render(cell, obstacle->keys != NULL ? obstacle->keys : ""));
+        yaml = format("%s%s", yaml, cell_render(cell, obstacle->keys != nullptr ? obstacle->keys : ""));
     }
     agent = agent_start("a", yaml);
 }
 
 static void obstacle_set(const struct obstacle *obstacle, bool is_on)
 {
-    if (obstacle->set != NULL) {
+    if (obstacle->set != nullptr) {
         obstacle->set(is_on);
         return;
     }
@@ -158,15 +158,15 @@ static void play(const struct obstacle *obstacle)
     const json_t *last = http("GET /status");
 
     for (struct cell *cell = cells; cell < cells + CELLS; cell++) {
-        cell->is_red = problem_of(later, cell) != NULL;
-        cell->was_red = is_paused(early, cell) ? cell->is_red : problem_of(early, cell) != NULL;
-        const enum outcome outcome = cell_find_outcome(cell, problem_of(last, cell) != NULL);
+        cell->is_red = problem_of(later, cell) != nullptr;
+        cell->was_red = is_paused(early, cell) ? cell->is_red : problem_of(early, cell) != nullptr;
+        const enum outcome outcome = cell_find_outcome(cell, problem_of(last, cell) != nullptr);
         expect_text(format("%s %s", cell->job, outcome_names[outcome]),
                     format("%s %s", cell->job, outcome_names[obstacle->expected[cell->attempt][cell->kind]]));
         expect(cell->attempt == FIRST || (outcome != SKIPPED && outcome != LATE));
     }
     for (struct cell *cell = cells; cell < cells + CELLS; cell++) {
-        if (problem_of(last, cell) != NULL) {
+        if (problem_of(last, cell) != nullptr) {
             baton_ok("%s", clearing_command(problem_of(last, cell)));
         }
     }

@@ -10,7 +10,7 @@ SCENARIO(without_a_service_nothing_runs_until_it_is_there)
     advance_to("03:20");
     expect_contains(log_of(a), "lock service unavailable, retrying");
     expect_contains(warnings_of(a), "schedule never skipped — lock service unavailable: ");
-    expect_json(health_of(a, NULL), "{'status': 'degraded'}");
+    expect_json(health_of(a, nullptr), "{'status': 'degraded'}");
     expect_no_runs();
     node_start(0);
     advance_to("03:25");
@@ -90,10 +90,10 @@ SCENARIO(a_delayed_declaration_does_not_bring_back_a_job_that_was_removed_during
     advance_by(15 * SECOND_MS);
     proxy_pass();
     advance_by(10 * SECOND_MS);
-    expect(timetable_of("old") == NULL);
+    expect(timetable_of("old") == nullptr);
     http("PUT /schedules/old/timetable {'cron': '0 3 * * *', 'holder': 'a'}");
     advance_by(30 * SECOND_MS);
-    expect(timetable_of("old") == NULL);
+    expect(timetable_of("old") == nullptr);
 }
 
 /* ---- an agent that starts during an outage ---- */
@@ -126,7 +126,7 @@ SCENARIO_WITH_NODES(an_agent_catches_up_on_firings_that_the_leader_opens_after_i
                                        "- {job: paused, " NIGHTLY "}\n");
     pause_job("paused");
     cut_power_until_a_leader_responds(a);
-    expect(firing_of("plain", "03:00") == NULL);
+    expect(firing_of("plain", "03:00") == nullptr);
     node_start(2);
     advance_to("03:12");
     resume_job("paused");
@@ -136,7 +136,7 @@ SCENARIO_WITH_NODES(an_agent_catches_up_on_firings_that_the_leader_opens_after_i
     for (int i = 0; i < 5; i++) {
         expect_firing(caught_up[i], "03:00", "{'state': 'succeeded', 'attempts': 1}");
     }
-    expect_int(execution_count(NULL), 5);
+    expect_int(execution_count(nullptr), 5);
     expect_lacks(proxy_log(), "/firings");
 }
 
@@ -180,7 +180,7 @@ SCENARIO(a_moved_job_that_was_on_time_runs_after_the_outage)
     for (int i = 0; i < 5; i++) {
         expect_firing(moved[i], "03:00", "{'state': 'succeeded'}");
     }
-    expect_int(execution_count(NULL), 5);
+    expect_int(execution_count(nullptr), 5);
 }
 
 SCENARIO(a_moved_job_that_was_late_is_skipped_with_a_log_line)

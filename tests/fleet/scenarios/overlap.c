@@ -39,9 +39,9 @@ SCENARIO(overlap_skip_goes_before_window_attempts_checks_and_limits)
     advance_to("03:01");
     program_install(EVERY_HOST, "is-primary", 0, 1);
     advance_to("03:09:50");
-    expect_int(execution_count(NULL), 5);
+    expect_int(execution_count(nullptr), 5);
     baton_ok("status");
-    for (size_t i = 0; i < sizeof jobs / sizeof jobs[0]; i++) {
+    for (size_t i = 0; i < _Countof(jobs); i++) {
         expect_firing(jobs[i], "03:05", "{'pending_reason': 'skipped'}");
     }
 }
@@ -103,7 +103,7 @@ SCENARIO(overlap_skip_lets_no_stage_pass_a_canary_that_still_runs)
     agent_start("canary", format("jobs: [{%s, stage: 1}]", keys));
     agent_start("db", format("jobs: [{%s, stage: 2}]", keys));
     advance_to("03:06:30");
-    expect_int(execution_count(NULL), 1);
+    expect_int(execution_count(nullptr), 1);
 }
 
 SCENARIO(overlap_skip_does_not_hide_a_dead_hosts_lock)

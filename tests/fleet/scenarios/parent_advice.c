@@ -60,7 +60,7 @@ SCENARIO(a_child_without_a_problem_gets_no_advice_for_a_running_or_skipped_paren
                      "       {job: copy, after: dump, shell: work 1s},"
                      "       {job: mail, after: [dump, files], shell: work 1s}]");
     advance_to("03:05");
-    for (const char *const *job = (const char *const[]){"copy", "mail", NULL}; *job != NULL; job++) {
+    for (const char *const *job = (const char *const[]){"copy", "mail", nullptr}; *job != nullptr; job++) {
         expect_firing(*job, "03:00", "{'pending_reason': 'dependency'}");
         expect_lacks(output_of(baton("status %s", *job)), "baton ");
     }
@@ -227,7 +227,7 @@ SCENARIO(a_tolerated_failure_does_not_hide_the_parent_that_a_round_waits_for)
         "       {job: roll, after: dump, hosts: each, max_failures: 1, window: 10m, shell: roll}]";
     program_install("a", "roll", SECOND_MS, 1);
     program_install("b", "roll", SECOND_MS, 0);
-    for (const char *const *name = (const char *const[]){"a", "b", NULL}; *name != NULL; name++) {
+    for (const char *const *name = (const char *const[]){"a", "b", nullptr}; *name != nullptr; name++) {
         program_install(*name, "dump", SECOND_MS, 0);
         agent_start(*name, yaml);
     }

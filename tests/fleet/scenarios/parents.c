@@ -72,7 +72,7 @@ SCENARIO(a_later_success_counts_once_the_record_of_the_parent_is_gone)
                      "  {job: report, " NIGHTLY ", window: 2h, after: sync, shell: work 1m}]");
     pause_job("report");
     advance_to("03:25");
-    expect(firing_of("sync", "03:00") == NULL);
+    expect(firing_of("sync", "03:00") == nullptr);
     resume_job("report");
     advance_to("03:27");
     expect_runs("report 03:00 on a at 03:25..03:25:20");

@@ -10,7 +10,7 @@ static const char *advised_trigger(const char *job, const char *trigger)
 {
     const char *next =
         json_string_value(json_array_get(json_object_get(http("GET /status/%s", job), "next_commands"), 0));
-    expect_contains(next != NULL ? next : "", format("baton trigger %s --seen ", trigger));
+    expect_contains(next != nullptr ? next : "", format("baton trigger %s --seen ", trigger));
     return next + strlen("baton ");
 }
 

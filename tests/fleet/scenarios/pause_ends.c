@@ -47,9 +47,9 @@ SCENARIO(an_idle_cluster_ends_a_pause_on_time)
     baton_ok("pause 'idle*' --until 2027-03-01T03:10:17Z");
     stop_cluster_until("03:05", 1);
     advance_to("03:10:15");
-    expect(http("GET /freezes/idle*?consistency=stale") != NULL);
+    expect(http("GET /freezes/idle*?consistency=stale") != nullptr);
     advance_to("03:10:19");
-    expect(http("GET /freezes/idle*?consistency=stale") == NULL);
+    expect(http("GET /freezes/idle*?consistency=stale") == nullptr);
 }
 
 SCENARIO(an_outage_is_not_added_to_an_acknowledgement)

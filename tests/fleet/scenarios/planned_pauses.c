@@ -47,7 +47,7 @@ SCENARIO(an_idle_cluster_begins_on_time_and_refuses_a_waiter)
     expect_time(process_wait(waiter, 5 * MINUTE_MS)->exited_ms, "03:00");
     baton_ok("revoke bill --force --reason done");
     advance_to("03:10:18");
-    expect(http("GET /freezes/idle*?consistency=stale") != NULL);
+    expect(http("GET /freezes/idle*?consistency=stale") != nullptr);
     expect_no_runs();
 }
 
@@ -87,14 +87,14 @@ SCENARIO(lifting_the_pause_of_a_restore_says_that_a_planned_pause_remains)
 {
     static const char *const commands[] = {"resume '*'", "unfreeze '*'"};
     baton_ok("pause '*' --from " AT("02:00") " --for 2h --actor alice");
-    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+    for (size_t i = 0; i < _Countof(commands); i++) {
         http("PUT /freezes/* {'actor': 'batond', 'reason': 'restored', 'ttl_ms': 604800000}");
         const struct process *lifting = baton("%s", commands[i]);
         expect_int(lifting->exit_code, 0);
         expect_contains(errors_of(lifting), "all jobs are still paused by alice");
     }
     expect_text(errors_of(baton("resume '*'")), "");
-    expect(http("GET /freezes/*") == NULL);
+    expect(http("GET /freezes/*") == nullptr);
 }
 
 SCENARIO(a_plan_can_be_cancelled_or_start_in_the_past)

@@ -103,7 +103,7 @@ SCENARIO(a_firing_that_could_not_start_runs_once_after_the_repair)
                      "       {job: plain, " NIGHTLY ", command: [prune]}]");
     const char *const jobs[][2] = {{"waits", "dump"}, {"skips", "copy"}, {"late", "scan"}, {"plain", "prune"}};
     advance_to("03:05");
-    for (size_t i = 0; i < sizeof jobs / sizeof jobs[0]; i++) {
+    for (size_t i = 0; i < _Countof(jobs); i++) {
         program_install("a", jobs[i][1], 2 * MINUTE_MS, 0);
         follow_advice(jobs[i][0]);
         advance_by(10 * MINUTE_MS);
@@ -258,14 +258,14 @@ SCENARIO(a_firing_is_lost_once_no_host_will_ask_for_it)
     struct agent *late = agent_start("b", "jobs: [{job: unasked, " NIGHTLY ", shell: work 1s}]");
     agent_stop(late);
     advance_to("03:01:20");
-    expect(entry_of("problems", "declined") == NULL);
+    expect(entry_of("problems", "declined") == nullptr);
     agent_launch(late);
     advance_to("03:02");
     expect_json(http("GET /status"), "{'problems': [{'name': 'declined', 'code': 'declined'}, {'name': 'unasked', "
                                      "'code': 'nobody_asked'}]}");
     expect_contains(baton_ok("status waiting"), "waits for its condition to be met");
     follow_advice("unasked");
-    expect(entry_of("problems", "unasked") == NULL);
+    expect(entry_of("problems", "unasked") == nullptr);
     advance_to("03:21");
     expect_json(entry_of("problems", "waiting"), "{'code': 'declined'}");
 }
@@ -293,7 +293,7 @@ SCENARIO(an_only_firing_is_lost_to_a_pause_once_its_hosts_stop_waiting)
     pause_job("unasked");
     agent_stop(off);
     advance_to("03:03");
-    expect(entry_of("problems", "skips") == NULL);
+    expect(entry_of("problems", "skips") == nullptr);
     advance_to("03:10");
     agent_launch(off);
     resume_job("skips");
@@ -301,8 +301,8 @@ SCENARIO(an_only_firing_is_lost_to_a_pause_once_its_hosts_stop_waiting)
     advance_to("03:11");
     expect_json(entry_of("problems", "skips"), "{'code': 'frozen'}");
     expect_json(entry_of("problems", "unasked"), "{'code': 'frozen'}");
-    expect(entry_of("problems", "waits") == NULL);
-    expect(entry_of("problems", "follows") == NULL);
+    expect(entry_of("problems", "waits") == nullptr);
+    expect(entry_of("problems", "follows") == nullptr);
     expect_no_runs();
     follow_advice("skips");
     follow_advice("unasked");
@@ -325,7 +325,7 @@ SCENARIO(a_trigger_that_has_waited_makes_up_for_a_miss_also_once_that_is_closed)
     advance_to("05:01");
     resume_job("export");
     expect_firing("export", "04:00", "{'state': 'missed'}");
-    expect(entry_of("problems", "export") == NULL);
+    expect(entry_of("problems", "export") == nullptr);
 }
 
 SCENARIO(a_rerun_that_is_open_is_not_advised_again)
@@ -358,7 +358,7 @@ SCENARIO(the_advice_clears_a_miss_while_all_hosts_are_drained)
     baton_ok("undrain b");
     expect_json(entry_of("problems", "patch"), "{'next': ['baton trigger patch --remaining --seen 0']}");
     follow_advice("patch");
-    expect(entry_of("problems", "patch") == NULL);
+    expect(entry_of("problems", "patch") == nullptr);
 }
 
 SCENARIO(a_member_that_only_a_vanished_clone_had_is_not_sent_a_trigger)
@@ -386,7 +386,7 @@ SCENARIO(the_advice_clears_a_missed_trigger_of_a_host_that_has_succeeded_in_the_
     advance_to("03:10");
     agent_launch(a);
     follow_advice("patch");
-    expect(entry_of("problems", "patch") == NULL);
+    expect(entry_of("problems", "patch") == nullptr);
 }
 
 SCENARIO(the_advice_for_a_failed_host_that_cannot_retry_waives_no_other_failure)

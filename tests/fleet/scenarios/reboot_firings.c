@@ -34,7 +34,7 @@ static void boot(struct agent *agent)
 
 static void stay_green_for(int64_t ms)
 {
-    json_t *problems = NULL;
+    json_t *problems = nullptr;
     for (; ms > 0 && json_array_size(problems) == 0; ms -= 5 * SECOND_MS) {
         advance_by(5 * SECOND_MS);
         problems = json_object_get(http("GET /status"), "problems");
@@ -347,7 +347,7 @@ SCENARIO(a_reboot_does_not_excuse_a_firing_whose_ancestor_has_failed_or_is_absen
     static const char *const roots[] = {"failed", "failed-turn", "absent", "absent-turn"};
     const char *yaml = "jobs:\n- {job: failed, every: 10m, shell: fail 1s}\n"
                        "- {job: failed-turn, every: 10m, hosts: each, on_error: continue, shell: fail 1s}\n";
-    for (size_t i = 0; i < sizeof roots / sizeof *roots; i++) {
+    for (size_t i = 0; i < _Countof(roots); i++) {
         yaml = format("%s- {job: %s-child, every: 10m, after: %s, shell: work 1s}\n"
                       "- {job: %s-grandchild, every: 10m, after: %s-child, shell: work 1s}\n",
                       yaml, roots[i], roots[i], roots[i], roots[i]);
@@ -358,7 +358,7 @@ SCENARIO(a_reboot_does_not_excuse_a_firing_whose_ancestor_has_failed_or_is_absen
     advance_to("03:05");
     reboot_peer("patch", "03:06");
     advance_to("03:11");
-    for (size_t i = 0; i < sizeof roots / sizeof *roots; i++) {
+    for (size_t i = 0; i < _Countof(roots); i++) {
         expect_firing(format("%s-child", roots[i]), "03:00", "{'state': 'missed', 'reason': 'dependency'}");
         expect_firing(format("%s-grandchild", roots[i]), "03:00", "{'state': 'missed', 'reason': 'dependency'}");
     }

@@ -71,7 +71,7 @@ SCENARIO_WITH_NODES(each_removal_is_sent_once_whenever_notifiers_and_nodes_resta
 {
     struct agent *agent = agent_start("web-1", JOBS(JOB("a") JOB("b")));
     const char *const files[] = {JOBS(JOB("b")), JOBS(JOB("a")), JOBS(JOB("a")), JOBS("")};
-    for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
+    for (size_t i = 0; i < _Countof(files); i++) {
         reload_and_wait(agent, files[i]);
         int leader = cluster_leader();
         node_kill(leader);
@@ -141,7 +141,7 @@ SCENARIO(a_job_for_one_instant_may_leave_after_it)
     advance_to("03:01");
     reload_and_wait(agent, JOBS(""));
     expect_int(json_array_size(notes()), 1);
-    expect(json_find(notes(), "name", "coming") != NULL);
+    expect(json_find(notes(), "name", "coming") != nullptr);
 }
 
 SCENARIO(many_jobs_share_a_note_and_a_message)
@@ -231,10 +231,10 @@ SCENARIO(a_late_lock_request_does_not_bring_a_removed_job_back)
     advance_to("03:00:05");
     agent_reload(agent, JOBS(""));
     advance_to("03:00:25");
-    expect(timetable_of("patch@db-1") == NULL);
+    expect(timetable_of("patch@db-1") == nullptr);
     proxy_pass();
     advance_to("03:00:26");
-    expect(timetable_of("patch@db-1") != NULL);
+    expect(timetable_of("patch@db-1") != nullptr);
     advance_to("03:01");
-    expect(timetable_of("patch@db-1") == NULL);
+    expect(timetable_of("patch@db-1") == nullptr);
 }

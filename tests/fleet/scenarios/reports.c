@@ -32,7 +32,7 @@ SCENARIO(a_rejected_reload_is_a_problem_that_quotes_nothing)
         {", user: \"hunter2}", ": invalid YAML"},
     };
     struct agent *a = agent_start("a", BACKUP "}");
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         agent_reload(a, format(BACKUP "%s", cases[i][0]));
         const json_t *problem = entry("problems", "file_rejected");
         expect_json(problem, "{'kind': 'host', 'name': 'a', 'next': []}");
@@ -42,7 +42,7 @@ SCENARIO(a_rejected_reload_is_a_problem_that_quotes_nothing)
         expect_lacks(json_text(problem, "text"), "hunter2");
     }
     baton_ok("drain a");
-    expect(entry("problems", "file_rejected") == NULL);
+    expect(entry("problems", "file_rejected") == nullptr);
     baton_ok("undrain a");
     agent_reload(a, BACKUP "}");
     expect_nothing_shown();
@@ -82,7 +82,7 @@ SCENARIO(a_failed_start_neither_stops_a_live_agent_nor_keeps_a_dead_one_up)
 SCENARIO(an_agent_that_cannot_read_its_name_reports_nothing)
 {
     fail_to_start(agent_create("a", BACKUP ", ttl: [}\nname: main"));
-    expect(http("GET /hosts/a") == NULL);
+    expect(http("GET /hosts/a") == nullptr);
 }
 
 /* ---- YAML tags ---- */
@@ -103,7 +103,7 @@ SCENARIO(a_tag_on_a_command_stops_only_its_job)
         "shell: work 1m, hosts: each, verify: ! true",
         "shell: work 1m, on_failure: ! true",
     };
-    enum { KEYS = sizeof keys / sizeof keys[0] };
+    enum { KEYS = _Countof(keys) };
     const char *yaml = "jobs:\n- {job: backup, " NIGHTLY ", shell: !!str work 1m}";
     for (int i = 0; i < KEYS; i++) {
         yaml = format("%s\n- {job: tagged-%d, " NIGHTLY ", %s}", yaml, i, keys[i]);
@@ -146,7 +146,7 @@ static void refuse_job_lists(unsigned status)
 SCENARIO(an_agent_whose_list_is_refused_stays_up_and_says_so)
 {
     static const unsigned statuses[] = {400, 413, 507};
-    for (size_t i = 0; i < sizeof statuses / sizeof statuses[0]; i++) {
+    for (size_t i = 0; i < _Countof(statuses); i++) {
         const char *name = format("host-%u", statuses[i]);
         refuse_job_lists(statuses[i]);
         struct agent *agent = agent_start(name, "jobs: [{job: backup, " MANUAL ", shell: work 1m}]");
@@ -169,7 +169,7 @@ SCENARIO(a_refused_list_leaves_the_last_one_in_force_across_a_restart)
     agent_reload(a, BACKUP "}\n- {job: added, cron: '5 3 * * *', shell: work 1m}");
     agent_stop(a);
     expect_json(http("GET /hosts/a"), "{'state': 'stopped'}");
-    expect(entry("problems", "over_limit") == NULL);
+    expect(entry("problems", "over_limit") == nullptr);
     agent_launch(a);
     advance_to("03:10");
     expect_json(http("GET /hosts/a"), "{'state': 'up', 'jobs': ['backup'], 'last_down_at': null}");
@@ -222,7 +222,7 @@ SCENARIO_WITH_NODES(a_restart_or_a_failover_is_no_clone, 3)
         agent_launch(a);
         node_pause(cluster_leader(), 5 * SECOND_MS);
         advance_by(20 * SECOND_MS);
-        expect(entry("problems", "cloned") == NULL);
+        expect(entry("problems", "cloned") == nullptr);
     }
 }
 

@@ -50,7 +50,7 @@ SCENARIO(a_firing_after_the_backup_has_an_unknown_result_until_it_is_run_again)
     expect_contains(baton_ok("history report"), "result unknown");
     expect_json(http("GET /schedules/report/timetable"),
                 "{'last_problem': {'message': 'result unknown: it may have run before the cluster was restored'}}");
-    expect_int(execution_count(NULL), 1);
+    expect_int(execution_count(nullptr), 1);
     baton_ok("trigger report --firing 2027-03-01T03:00:00Z");
     advance_by(2 * MINUTE_MS);
     expect_json(http("GET /status/report"), "{'state': 'ok'}");
@@ -104,18 +104,18 @@ SCENARIO(turns_retries_and_triggers_that_were_to_come_at_the_backup_are_not_repe
     struct buffer file = back_up_at("03:01");
     resume_job("load");
     restore_at("04:00", file);
-    int runs = execution_count(NULL);
+    int runs = execution_count(nullptr);
     resume_job("load");
     end_pause();
     advance_by(15 * MINUTE_MS);
-    expect_int(execution_count(NULL), runs);
+    expect_int(execution_count(nullptr), runs);
     expect_unknown("trim", "trim --remaining");
     expect_unknown("dump", "dump --firing 2027-03-01T03:00:00Z");
     expect_unknown("sync", "sync --firing 2027-03-01T03:00:00Z");
     expect_unknown("load", "load");
     baton_ok("trigger trim --remaining");
     advance_by(15 * MINUTE_MS);
-    expect_int(execution_count(NULL), runs + 2);
+    expect_int(execution_count(nullptr), runs + 2);
     expect_json(http("GET /status/trim"), "{'state': 'ok'}");
 }
 
@@ -147,7 +147,7 @@ SCENARIO(a_round_after_the_backup_is_not_repeated)
     expect_contains(baton_ok("report patch"), "may have succeeded before the restore");
     expect_contains(baton_ok("history patch"), "result unknown");
     advance_to("03:05+1d");
-    expect_int(execution_count(NULL), 4);
+    expect_int(execution_count(nullptr), 4);
     expect_json(http("GET /status/patch"), "{'state': 'ok'}");
 }
 

@@ -60,7 +60,7 @@ SCENARIO(a_wait_without_a_firing_fails_unless_the_skip_was_asked_for)
     program_install(EVERY_HOST, "passes", 0, 0);
     program_install(EVERY_HOST, "fails", 0, 1);
     peer_acquire("deploy", "");
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct process *run = baton("run deploy --ttl 1m --wait 5s %s -- work 1s", cases[i].options);
         expect_int(run->exit_code, cases[i].exit_code);
         expect_int(count_of(errors_of(run), "not run: lock held by peer"), cases[i].says_why);
@@ -86,7 +86,7 @@ SCENARIO(a_second_daily_run_hours_later_on_the_same_host_is_refused_with_a_warni
     expect_text(run_for_the_day("a", "03:10"), "");
     expect_text(run_for_the_day("b", "09:00"), "");
     expect_contains(run_for_the_day("a", "09:01"), "one run per day");
-    expect_int(execution_count(NULL), 1);
+    expect_int(execution_count(nullptr), 1);
 }
 
 SCENARIO(a_manual_job_runs_only_for_a_trigger)
@@ -141,7 +141,7 @@ SCENARIO(a_standby_takes_over_from_a_killed_holder)
     process_signal(first, SIGKILL);
     advance_to("03:17");
     expect_runs("backup 03:00 on a at 03:00", "backup 03:00 on b at 03:05:35..03:06:02");
-    expect_text(execution_variable(execution(NULL, 1), "BATON_ATTEMPT"), "2");
+    expect_text(execution_variable(execution(nullptr, 1), "BATON_ATTEMPT"), "2");
     expect_exit(second, 0, "03:15:35..03:16:02");
     expect_exit(third, 0, "03:15:35..03:16:02");
     expect_json(status_file_of(third), "{'code': 'occurrence_done'}");
@@ -203,9 +203,9 @@ SCENARIO(retries_run_under_one_lock)
     expect_runs("backup - on a at 03:00", "backup - on a next", "backup - on a next");
     expect_int(run->exit_code, 0);
     expect_json(status_file_of(run), "{'attempts': 3}");
-    expect_text(execution_variable(execution(NULL, 2), "BATON_ATTEMPT"), "3");
-    expect_text(execution_variable(execution(NULL, 2), "BATON_TOKEN"),
-                execution_variable(execution(NULL, 0), "BATON_TOKEN"));
+    expect_text(execution_variable(execution(nullptr, 2), "BATON_ATTEMPT"), "3");
+    expect_text(execution_variable(execution(nullptr, 2), "BATON_TOKEN"),
+                execution_variable(execution(nullptr, 0), "BATON_TOKEN"));
     expect_text(attempts_of("backup"), "a succeeded");
 }
 

@@ -60,7 +60,7 @@ void write_file(const char *path, struct slice content);
  * Every host has `work DURATION`, which exits with 0, `fail DURATION`, which exits with 3, `true` and `false`. The last two, and
  * programs whose names begin with `is-`, are checks. A DURATION is in s, m or h. */
 
-#define EVERY_HOST NULL
+#define EVERY_HOST nullptr
 
 /* These define how a program behaves. The latest call that applies to a host wins. A command that is already running
  * keeps its duration and exit code. */
@@ -198,8 +198,8 @@ struct place {
 /* Expects that exactly these commands have started so far, not counting checks. Each is written "SCHEDULE FIRING on
  * HOST at SPAN". "next" in place of "at SPAN" means within 2 s after the previous command ended. FIRING may be
  * `trigger` or `-` (none), and HOST may be `any`. */
-#define expect_runs(...) expect_runs_at(HERE, (const char *[]){__VA_ARGS__, NULL})
-#define expect_no_runs() expect_runs_at(HERE, (const char *[]){NULL})
+#define expect_runs(...) expect_runs_at(HERE, (const char *[]){__VA_ARGS__, nullptr})
+#define expect_no_runs() expect_runs_at(HERE, (const char *[]){nullptr})
 
 void expect_at(struct place place, bool holds, const char *condition);
 void expect_between_at(struct place place, int64_t actual, int64_t least, int64_t most);

@@ -34,7 +34,7 @@ static const char *cause_of(const char *job)
 static const char *note_of(const char *job)
 {
     const json_t *note = json_find(json_object_get(http("GET /status"), "notes"), "name", job);
-    return note != NULL ? format("%s: %s", json_text(note, "code"), json_text(note, "text")) : "";
+    return note != nullptr ? format("%s: %s", json_text(note, "code"), json_text(note, "text")) : "";
 }
 
 #define EVERY_MINUTE "'cron': '* * * * *'"

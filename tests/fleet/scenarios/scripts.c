@@ -94,7 +94,7 @@ SCENARIO(a_planned_expiry_is_refused_where_the_result_matters)
     expect_int(status_of_acquire("x", NO_RELEASE ", 'provisional': true"), 400);
     expect_int(status_of_acquire("x", NO_RELEASE ", 'constraints': {'group': 'g'}"), 400);
     expect_int(status_of_acquire("x", NO_RELEASE ", 'timetable': {'cron': '0 3 * * *', 'max_attempts': 2}"), 400);
-    expect(timetable_of("x") == NULL);
+    expect(timetable_of("x") == nullptr);
     expect_int(status_of_acquire("by-policy", "'release': true"), 201);
 }
 
@@ -141,8 +141,8 @@ SCENARIO(no_trigger_is_advised_while_a_firing_is_open)
 static void follow_advice_for_line(void)
 {
     const char *option = strstr(cause_of("backup"), "--occurrence ");
-    expect(option != NULL);
-    if (option == NULL) {
+    expect(option != nullptr);
+    if (option == nullptr) {
         return;
     }
     const char *name = option + strlen("--occurrence ");

@@ -265,7 +265,7 @@ SCENARIO(a_broken_stage_command_holds_the_round_and_its_output_stays_on_the_host
     agent_start("a", BY_COMMAND);
     struct agent *broken = agent_start("b", BY_COMMAND);
     advance_to("02:59:45");
-    for (size_t i = 0; i < sizeof outputs / sizeof outputs[0]; i++) {
+    for (size_t i = 0; i < _Countof(outputs); i++) {
         program_print("b", "is-stage", outputs[i]);
         advance_by(30 * SECOND_MS);
         expect_firing("patch@b", "03:00",

@@ -9,7 +9,7 @@ static const char *next_command(const char *job)
 {
     static const char title[] = "next command\tbaton ";
     const char *line = strstr(output_of(baton("status %s", job)), title);
-    return line == NULL ? "" : format("%.*s", (int)strcspn(line + strlen(title), "\n"), line + strlen(title));
+    return line == nullptr ? "" : format("%.*s", (int)strcspn(line + strlen(title), "\n"), line + strlen(title));
 }
 
 static void follow_advice(const char *job, const char *wanted)
@@ -177,7 +177,7 @@ SCENARIO(the_hosts_that_a_window_left_out_are_triggered)
     advance_to("03:21");
     follow_advice("patch", "trigger patch --remaining --seen 2");
     advance_to("03:35");
-    expect_int(execution_count(NULL), 3);
+    expect_int(execution_count(nullptr), 3);
     baton_ok("status");
 }
 

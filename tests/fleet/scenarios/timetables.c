@@ -55,7 +55,7 @@ SCENARIO(a_reload_declares_new_and_changed_timetables_first)
     const char *changed = strstr(requests, "PUT /schedules/changed/timetable");
     const char *added = strstr(requests, "PUT /schedules/added/timetable");
     const char *kept = strstr(requests, "PUT /schedules/kept/timetable");
-    expect(changed != NULL && added != NULL && kept != NULL && added < changed && changed < kept);
+    expect(changed != nullptr && added != nullptr && kept != nullptr && added < changed && changed < kept);
 }
 
 SCENARIO(a_declaration_has_details_but_no_command)
@@ -254,13 +254,13 @@ SCENARIO(without_a_stream_heartbeats_bring_the_triggers)
 static void join(const char *name, const char *fields)
 {
     http("PUT /schedules/job@%s/timetable {'holder': '%s', 'constraints': {'job': 'job'}, %s}", name, name,
-         fields != NULL ? fields : "'cron': '0 1 * * *', 'timezone': 'Europe/Berlin'");
+         fields != nullptr ? fields : "'cron': '0 1 * * *', 'timezone': 'Europe/Berlin'");
 }
 
 static void run_turns(const char *time, const char *cron)
 {
     advance_to(time);
-    for (const char *const *name = (const char *[]){"a", "b", NULL}; *name != NULL; name++) {
+    for (const char *const *name = (const char *[]){"a", "b", nullptr}; *name != nullptr; name++) {
         struct process *run =
             baton_start(*name, "run job --each-host --cron '%s' --timezone Europe/Berlin -- work 1s", cron);
         expect_int(process_wait(run, MINUTE_MS)->exit_code, 0);
@@ -285,7 +285,7 @@ SCENARIO(each_host_of_a_rolling_job_keeps_the_settings_that_are_not_named)
 {
     join("a", "'cron': '0 1 * * *', 'timezone': 'Asia/Tokyo', 'window_ms': 7200000, 'description': 'first'");
     join("b", "'cron': '10 1 * * *', 'timezone': 'Europe/Berlin', 'max_attempts': 2");
-    join("former", NULL);
+    join("former", nullptr);
     http("DELETE /schedules/job@former/timetable?holder=former");
     baton_ok("schedule set job --retry-delay 1m");
     expect_json(timetable_of("job@b"), "{'cron': '10 1 * * *', 'retry_delay_ms': 60000}");
@@ -305,7 +305,7 @@ SCENARIO(each_host_of_a_rolling_job_keeps_the_settings_that_are_not_named)
 
 SCENARIO(a_change_that_is_invalid_for_one_host_changes_nothing)
 {
-    join("a", NULL);
+    join("a", nullptr);
     join("b", "'every_ms': 86400000");
     expect_int(baton("schedule set job --timezone Asia/Tokyo --estimate 10m")->exit_code, 64);
     expect_json(timetable_of("job@a"), "{'timezone': 'Europe/Berlin'}");
@@ -314,8 +314,8 @@ SCENARIO(a_change_that_is_invalid_for_one_host_changes_nothing)
 
 SCENARIO(a_move_that_fails_half_way_says_so_and_can_be_repeated)
 {
-    join("a", NULL);
-    join("b", NULL);
+    join("a", nullptr);
+    join("b", nullptr);
     proxy_refuse("PUT /schedules/job%40b/", 507, "{\"code\": \"capacity\", \"detail\": \"No room.\"}");
     const struct process *failed = baton("schedule set job --cron '0 3 * * *' --estimate 10m");
     expect(failed->exit_code != 0);
@@ -327,7 +327,7 @@ SCENARIO(a_move_that_fails_half_way_says_so_and_can_be_repeated)
 
 SCENARIO(a_rolling_jobs_own_timetable_is_removed_unless_a_host_serves_it)
 {
-    join("a", NULL);
+    join("a", nullptr);
     http("PUT /schedules/job/timetable {'cron': '0 3 * * *'}");
     baton_ok("schedule set job --cron '0 3 * * *'");
     expect_json(timetable_of("job"), "null");
@@ -340,7 +340,7 @@ SCENARIO(a_rolling_jobs_own_timetable_is_removed_unless_a_host_serves_it)
 
 SCENARIO(a_rolling_jobs_own_timetable_stays_for_a_script_that_declares_none)
 {
-    join("a", NULL);
+    join("a", nullptr);
     http("PUT /schedules/job/timetable {'cron': '0 3 * * *'}");
     advance_to("03:00:01");
     peer_release("job", peer_acquire("job", "'occurrence': '@firing'"), "succeeded");
@@ -350,7 +350,7 @@ SCENARIO(a_rolling_jobs_own_timetable_stays_for_a_script_that_declares_none)
 
 SCENARIO(an_enforced_rolling_job_is_moved_through_its_own_timetable)
 {
-    join("a", NULL);
+    join("a", nullptr);
     http("PUT /schedules/job/timetable {'cron': '0 3 * * *'}"); /* no host has it, so its zone doesn't count */
     baton_ok("schedule set job --cron '0 3 * * *' --enforced");
     baton_ok("schedule set job --cron '0 4 * * *'");

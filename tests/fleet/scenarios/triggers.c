@@ -11,8 +11,8 @@ static struct follower follow(const char *arguments)
     struct process *process = baton_start("office", "trigger %s --wait", arguments);
     advance_by(SECOND_MS);
     const char *name = strstr(output_of(process), "trigger-");
-    expect(name != NULL);
-    return (struct follower){process, name != NULL ? format("%.*s", (int)strcspn(name, "\n"), name) : ""};
+    expect(name != nullptr);
+    return (struct follower){process, name != nullptr ? format("%.*s", (int)strcspn(name, "\n"), name) : ""};
 }
 
 /* Waits for `trigger --wait` to exit, which must happen at its next poll. Returns its output and errors. */
@@ -94,7 +94,7 @@ SCENARIO(a_declined_trigger_says_how_long_it_waits)
         const char *end;
     } rows[] = {{"plain", "", "03:00", "has no window", "open until 2027-03-01T04:00:00"},
                 {"windowed", "--window 2h", "03:05", "checks again", "open until 2027-03-01T05:05:00"}};
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         baton_ok("schedule set %s --cron @manual %s", rows[i].job, rows[i].options);
         advance_to(rows[i].time);
         struct follower follower = follow(rows[i].job);
@@ -135,7 +135,7 @@ SCENARIO(at_fires_once)
     advance_to("03:00:02");
     expect_contains(baton_ok("firings migrate"), "2027-03-01T03:00:00.000Z");
     expect_text(baton_ok("next --prefix migrate"), "");
-    expect_json(json_loads(baton_ok("status migrate --json"), 0, NULL), "{'next_at': null}");
+    expect_json(json_loads(baton_ok("status migrate --json"), 0, nullptr), "{'next_at': null}");
     struct process *past = baton("schedule set migrate --cron '@at 2020-01-08 02:00'");
     expect_int(past->exit_code, 0);
     expect_contains(errors_of(past), "in the past");
@@ -154,7 +154,7 @@ SCENARIO(a_refusal_recommends_a_command_and_no_request)
 /* Reruns a firing, waits for the rerun to end, and returns its occurrence. */
 static const char *expect_rerun(const char *job, const char *firing, const char *rerun_of)
 {
-    json_t *opened = json_loads(baton_ok("trigger %s --firing %s --json", job, firing), 0, NULL);
+    json_t *opened = json_loads(baton_ok("trigger %s --firing %s --json", job, firing), 0, nullptr);
     expect_contains(json_text(opened, "rerun_of"), rerun_of);
     advance_by(10 * MINUTE_MS);
     return json_text(opened, "occurrence");
@@ -170,7 +170,7 @@ SCENARIO(a_firing_is_rerun_by_its_name_or_by_the_start_of_any_attempt)
     runs = json_object_get(http("GET /schedules/export/runs"), "runs");
     expect_rerun("export", json_text(json_array_get(runs, 1), "acquired_at"), "T03:00:00");
     advance_to("04:00:30");
-    json_t *extra = json_loads(baton_ok("trigger export --json"), 0, NULL);
+    json_t *extra = json_loads(baton_ok("trigger export --json"), 0, nullptr);
     advance_to("04:10");
     expect_rerun("export", json_text(extra, "occurrence"), "T04:00:30");
     expect_contains(errors_of(baton("trigger export --firing trigger-999")), "no record of trigger-999");

@@ -130,7 +130,7 @@ SCENARIO(a_host_that_waits_for_the_previous_run_raises_no_alarm)
 SCENARIO(runs_for_dates_before_the_timetable_are_neither_late_nor_the_usual_time)
 {
     static const char *const dates[] = {"2027-02-20T03:00:00Z", "2027-02-21T03:00:00Z", "2027-02-28T03:00:00Z"};
-    for (size_t i = 0; i < sizeof dates / sizeof dates[0]; i++) {
+    for (size_t i = 0; i < _Countof(dates); i++) {
         json_int_t token =
             peer_acquire("backup", format("'occurrence': '%s', 'timetable': {" EVERY_NIGHT "}", dates[i]));
         baton_ok("status");
@@ -153,7 +153,7 @@ SCENARIO(a_job_that_starts_at_random_gets_its_longest_usual_delay)
 {
     static const char *const starts[] = {"03:10", "06:22", "09:36", "12:03", "15:48"};
     run_at(starts[0], "sync", EVERY_3H);
-    for (size_t i = 1; i < sizeof starts / sizeof starts[0]; i++) {
+    for (size_t i = 1; i < _Countof(starts); i++) {
         expect_text(state_at(starts[i], "sync"), "ok");
         succeed("sync", take("sync", EVERY_3H));
     }

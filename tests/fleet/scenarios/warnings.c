@@ -33,7 +33,7 @@ SCENARIO(a_reboot_check_that_exits_with_neither_0_nor_1_fails_the_turn)
 {
     const int codes[] = {2, 125, 126, 127, 128 + SIGKILL, 255};
     agent_start("a", PATCH("is-due"));
-    for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++) {
+    for (size_t i = 0; i < _Countof(codes); i++) {
         program_install("a", "is-due", 100, codes[i]);
         const char *firing = trigger_job("patch@a");
         advance_by(MINUTE_MS);
@@ -46,7 +46,7 @@ SCENARIO(a_reboot_check_that_exits_with_neither_0_nor_1_fails_the_turn)
 SCENARIO(an_agent_logs_each_field_that_a_node_does_not_know)
 {
     static const char *const fields[] = {"boot_id", "expected_every_ms", "provisional"};
-    for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) { /* of a heartbeat, a declaration and an acquire */
+    for (size_t i = 0; i < _Countof(fields); i++) { /* of a heartbeat, a declaration and an acquire */
         const char *field = fields[i];
         proxy_refuse(format("\"%s\"", field), 400, format("{'code': 'unknown_field', 'field': '%s'}", field));
         struct agent *agent = agent_start(format("host-%zu", i), "jobs: [{job: x, every: 1m, shell: work 1s}]");

@@ -25,7 +25,7 @@ struct agent *agent_create(const char *host_name, const char *yaml)
 
 void agent_launch(struct agent *agent)
 {
-    CHECK(agent->process == NULL || agent->process->has_exited);
+    CHECK(agent->process == nullptr || agent->process->has_exited);
     agent->process =
         baton_start(agent->host, "%s STATE_DIRECTORY=%s agent --%s %s --set log_level=debug", agent->variables,
                     agent->directory, agent->has_crontab ? "crontab" : "config", agent->path);
@@ -76,7 +76,7 @@ void agent_kill(const struct agent *agent)
 void agents_stop_all(void)
 {
     for (const struct agent *agent = agents; agent < agents + agent_count; agent++) {
-        if (agent->process != NULL && !agent->process->has_exited) {
+        if (agent->process != nullptr && !agent->process->has_exited) {
             agent_end(agent, SIGINT);
         }
     }
@@ -92,8 +92,8 @@ const char *log_of(const struct agent *agent)
 const char *warnings_of(const struct agent *agent)
 {
     struct buffer warnings = {0};
-    for (char *rest = format("%s", log_of(agent)), *line; (line = strsep(&rest, "\n")) != NULL;) {
-        if (strstr(line, " level=warning ") != NULL || strstr(line, " level=error ") != NULL) {
+    for (char *rest = format("%s", log_of(agent)), *line; (line = strsep(&rest, "\n")) != nullptr;) {
+        if (strstr(line, " level=warning ") != nullptr || strstr(line, " level=error ") != nullptr) {
             buffer_printf(&warnings, "%s\n", line);
         }
     }
@@ -102,12 +102,12 @@ const char *warnings_of(const struct agent *agent)
 
 static bool is_set(const void *pointer)
 {
-    return *(char *const *)pointer != NULL;
+    return *(char *const *)pointer != nullptr;
 }
 
 const char *page_of(const struct agent *agent, const char *path)
 {
-    char *body = NULL;
+    char *body = nullptr;
     if (!machine_request_page(agent->process->machine, agent->process->pid, path, &body) ||
         !advance_until(is_set, &body, SECOND_MS)) {
         scenario_abort("the agent on %s does not serve %s", agent->host, path);
@@ -117,6 +117,6 @@ const char *page_of(const struct agent *agent, const char *path)
 
 json_t *health_of(const struct agent *agent, const char *schedule)
 {
-    json_t *health = json_loads(page_of(agent, "/health"), 0, NULL);
-    return schedule != NULL ? json_find(json_object_get(health, "jobs"), "schedule", schedule) : health;
+    json_t *health = json_loads(page_of(agent, "/health"), 0, nullptr);
+    return schedule != nullptr ? json_find(json_object_get(health, "jobs"), "schedule", schedule) : health;
 }

@@ -31,7 +31,7 @@ static void program_add(struct program program)
 
 void program_install(const char *host, const char *name, int64_t duration_ms, int exit_code)
 {
-    program_add((struct program){host, name, PROGRAM_WORKS, duration_ms, exit_code, NULL});
+    program_add((struct program){host, name, PROGRAM_WORKS, duration_ms, exit_code, nullptr});
 }
 
 void program_print(const char *host, const char *name, const char *output)
@@ -71,14 +71,14 @@ static int64_t duration_parse(const char *text)
 {
     char *unit;
     int64_t count = strtol(text, &unit, 10);
-    CHECK(strlen(unit) == 1 && strchr("smh", *unit) != NULL);
+    CHECK(strlen(unit) == 1 && strchr("smh", *unit) != nullptr);
     return count * (*unit == 'h' ? HOUR_MS : *unit == 'm' ? MINUTE_MS : SECOND_MS);
 }
 
 static char **environment_copy(char *const *environment)
 {
     size_t count = 0;
-    while (environment[count] != NULL) {
+    while (environment[count] != nullptr) {
         count++;
     }
     char **copy = allocate((count + 1) * sizeof *copy);
@@ -100,7 +100,7 @@ static bool command_begin(struct machine *machine, char *const *words, char *con
 {
     bool is_shell_line = strcmp(words[0], "/bin/sh") == 0;
     char *rest = format("%s", words[is_shell_line ? 2 : 0]);
-    while (is_shell_line && rest[strcspn(rest, " =")] == '=' && strchr(rest, ' ') != NULL) { /* NAME=value */
+    while (is_shell_line && rest[strcspn(rest, " =")] == '=' && strchr(rest, ' ') != nullptr) { /* NAME=value */
         rest = strchr(rest, ' ') + 1;
     }
     rest += strncmp(rest, OS_PROGRAMS, strlen(OS_PROGRAMS)) == 0 ? strlen(OS_PROGRAMS) : 0;
@@ -110,7 +110,7 @@ static bool command_begin(struct machine *machine, char *const *words, char *con
         return false;
     }
     CHECK(journal_count < EXECUTIONS_MAX);
-    *command = (struct os_command){.duration_ms = (uint64_t)(argument != NULL && isdigit((unsigned char)argument[0])
+    *command = (struct os_command){.duration_ms = (uint64_t)(argument != nullptr && isdigit((unsigned char)argument[0])
                                                                  ? duration_parse(argument)
                                                                  : program.duration_ms),
                                    .exit_code = program.exit_code,
@@ -157,7 +157,7 @@ static bool execution_is_of(const struct execution *execution, const char *progr
 {
     const char *name = execution->program;
     bool is_check = strcmp(name, "true") == 0 || strcmp(name, "false") == 0 || strncmp(name, "is-", 3) == 0;
-    return program != NULL ? strcmp(name, program) == 0 : !is_check;
+    return program != nullptr ? strcmp(name, program) == 0 : !is_check;
 }
 
 int execution_count(const char *program)
@@ -176,13 +176,13 @@ const struct execution *execution(const char *program, int index)
             return &journal[i];
         }
     }
-    scenario_abort("%s has not run %d times", program != NULL ? program : "a command", index + 1);
+    scenario_abort("%s has not run %d times", program != nullptr ? program : "a command", index + 1);
 }
 
 const char *execution_variable(const struct execution *execution, const char *name)
 {
     size_t len = strlen(name);
-    for (char **variable = execution->environment; *variable != NULL; variable++) {
+    for (char **variable = execution->environment; *variable != nullptr; variable++) {
         if (strncmp(*variable, name, len) == 0 && (*variable)[len] == '=') {
             return *variable + len + 1;
         }

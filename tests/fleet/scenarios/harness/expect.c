@@ -35,7 +35,7 @@ void expect_text_at(struct place place, const char *actual, const char *wanted)
 void expect_contains_at(struct place place, const char *text, const char *part, bool is_wanted)
 {
     size_t len = strlen(text);
-    if ((strstr(text, part) != NULL) != is_wanted) {
+    if ((strstr(text, part) != nullptr) != is_wanted) {
         scenario_fail(place, "\"%s\" is %s the text that ends with:\n%s", part, is_wanted ? "not in" : "in",
                       text + (len > QUOTED_BYTES ? len - QUOTED_BYTES : 0));
     }
@@ -46,7 +46,7 @@ void expect_contains_at(struct place place, const char *text, const char *part, 
 static struct span span_parse(const char *text)
 {
     const char *dots = strstr(text, "..");
-    if (dots == NULL) {
+    if (dots == nullptr) {
         return (struct span){time_ms(text), time_ms(text) + PROMPT_MS};
     }
     return (struct span){time_ms(format("%.*s", (int)(dots - text), text)), time_ms(dots + 2)};
@@ -80,7 +80,7 @@ static bool json_matches(const json_t *actual, json_t *pattern)
 {
     if (json_is_object(pattern)) {
         bool matches = json_is_object(actual);
-        for (void *member = json_object_iter(pattern); member != NULL;
+        for (void *member = json_object_iter(pattern); member != nullptr;
              member = json_object_iter_next(pattern, member)) {
             matches = matches && json_matches(json_object_get(actual, json_object_iter_key(member)),
                                               json_object_iter_value(member));
@@ -94,15 +94,15 @@ static bool json_matches(const json_t *actual, json_t *pattern)
         }
         return matches;
     }
-    return json_equal(actual != NULL ? actual : json_null(), pattern);
+    return json_equal(actual != nullptr ? actual : json_null(), pattern);
 }
 
 void expect_json_at(struct place place, const json_t *actual, const char *pattern)
 {
-    json_t *parsed = json_loads(with_double_quotes(pattern), JSON_DECODE_ANY, NULL);
-    if (parsed == NULL || !json_matches(actual, parsed)) {
+    json_t *parsed = json_loads(with_double_quotes(pattern), JSON_DECODE_ANY, nullptr);
+    if (parsed == nullptr || !json_matches(actual, parsed)) {
         scenario_fail(place, "%s does not match %s", pattern,
-                      actual != NULL ? json_dumps(actual, JSON_ENCODE_ANY) : "null");
+                      actual != nullptr ? json_dumps(actual, JSON_ENCODE_ANY) : "null");
     }
 }
 
@@ -123,7 +123,7 @@ static bool run_matches(const struct execution *run, const char *line, const str
     char host_name[16];
     char when[64];
     bool is_parsed = sscanf(line, "%63s %63s on %15s %63[^\n]", schedule, firing, host_name, when) == 4;
-    bool is_next = is_parsed && previous != NULL && strcmp(when, "next") == 0;
+    bool is_next = is_parsed && previous != nullptr && strcmp(when, "next") == 0;
     if (!is_parsed || (!is_next && strncmp(when, "at ", 3) != 0)) {
         scenario_abort("\"%s\" does not describe a run", line);
     }
@@ -138,8 +138,8 @@ static bool run_matches(const struct execution *run, const char *line, const str
 static const char *runs_render(void)
 {
     struct buffer text = {0};
-    for (int i = 0; i < execution_count(NULL); i++) {
-        const struct execution *run = execution(NULL, i);
+    for (int i = 0; i < execution_count(nullptr); i++) {
+        const struct execution *run = execution(nullptr, i);
         buffer_printf(&text, "\n  %s %s on %s at %s", execution_variable(run, "BATON_SCHEDULE"),
                       execution_variable(run, "BATON_OCCURRENCE"), run->host, time_text(run->started_ms));
     }
@@ -148,13 +148,13 @@ static const char *runs_render(void)
 
 void expect_runs_at(struct place place, const char *const *lines)
 {
-    int count = execution_count(NULL);
+    int count = execution_count(nullptr);
     bool *is_matched = allocate((size_t)count + 1);
-    const struct execution *previous = NULL;
+    const struct execution *previous = nullptr;
     int matched = 0;
-    for (; lines[matched] != NULL; matched++) {
+    for (; lines[matched] != nullptr; matched++) {
         int i = 0;
-        while (i < count && (is_matched[i] || !run_matches(execution(NULL, i), lines[matched], previous))) {
+        while (i < count && (is_matched[i] || !run_matches(execution(nullptr, i), lines[matched], previous))) {
             i++;
         }
         if (i == count) {
@@ -162,7 +162,7 @@ void expect_runs_at(struct place place, const char *const *lines)
             return;
         }
         is_matched[i] = true;
-        previous = execution(NULL, i);
+        previous = execution(nullptr, i);
     }
     if (matched != count) {
         scenario_fail(place, "there are %d runs, not %d:%s", count, matched, runs_render());

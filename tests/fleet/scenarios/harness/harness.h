@@ -13,7 +13,7 @@
 
 /* Prints the reason on the real standard error. The scenario fails when it ends. */
 void scenario_fail(struct place place, const char *format, ...) PRINTF_LIKE(2, 3);
-_Noreturn void scenario_abort(const char *format, ...) PRINTF_LIKE(1, 2);
+[[noreturn]] void scenario_abort(const char *format, ...) PRINTF_LIKE(1, 2);
 
 /* ---- world.c ---- */
 

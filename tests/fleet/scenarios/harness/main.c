@@ -86,12 +86,12 @@ void scenario_abort(const char *text, ...)
 static void signals_reset(void)
 {
     static const int numbers[] = {SIGFPE, SIGILL, SIGSEGV, SIGBUS, SIGSYS};
-    for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
+    for (size_t i = 0; i < _Countof(numbers); i++) {
         (void)signal(numbers[i], SIG_DFL);
     }
 }
 
-static _Noreturn void scenario_play(const struct scenario *scenario, const char *directory)
+[[noreturn]] static void scenario_play(const struct scenario *scenario, const char *directory)
 {
     signals_reset();
     CHECK(chdir(directory) == 0 && clearenv() == 0 && setenv("TZ", "UTC", 1) == 0);
@@ -116,11 +116,11 @@ static void log_print_end(const char *directory)
     char line[4096];
     (void)snprintf(line, sizeof line, "%s/log", directory);
     FILE *file = fopen(line, "re");
-    if (file == NULL) {
+    if (file == nullptr) {
         return;
     }
     bool is_cut = fseek(file, -LOG_BYTES, SEEK_END) == 0;
-    while (fgets(line, sizeof line, file) != NULL) {
+    while (fgets(line, sizeof line, file) != nullptr) {
         (void)fputs(is_cut ? "(--verbose prints the whole log)\n" : line, stderr);
         is_cut = false;
     }
@@ -139,8 +139,8 @@ static int scenario_fork(const struct scenario *scenario)
     const char *top = getenv("TMPDIR");
     char directory[256];
     int wait_status;
-    (void)snprintf(directory, sizeof directory, "%s/baton-scenario.XXXXXX", top != NULL ? top : "/tmp");
-    CHECK(mkdtemp(directory) != NULL && fflush(NULL) == 0);
+    (void)snprintf(directory, sizeof directory, "%s/baton-scenario.XXXXXX", top != nullptr ? top : "/tmp");
+    CHECK(mkdtemp(directory) != nullptr && fflush(nullptr) == 0);
     pid_t pid = fork();
     if (pid == 0) {
         scenario_play(scenario, directory);
@@ -165,9 +165,9 @@ static void scenario_test(void **state)
 
 static bool is_selected(const char *name, char *const *parts)
 {
-    bool is_named = parts[0] == NULL;
-    for (; *parts != NULL; parts++) {
-        is_named = is_named || strstr(name, *parts) != NULL;
+    bool is_named = parts[0] == nullptr;
+    for (; *parts != nullptr; parts++) {
+        is_named = is_named || strstr(name, *parts) != nullptr;
     }
     return is_named;
 }
@@ -175,13 +175,13 @@ static bool is_selected(const char *name, char *const *parts)
 static bool options_parse(int argc, char **argv)
 {
     static const struct option names[] = {
-        {"verbose", 0, NULL, 'v'}, {"seed", 1, NULL, 's'}, {"seeds", 1, NULL, 'n'}, {NULL, 0, NULL, 0}};
-    for (int letter; (letter = getopt_long(argc, argv, "", names, NULL)) != -1;) {
-        char *end = NULL;
+        {"verbose", 0, nullptr, 'v'}, {"seed", 1, nullptr, 's'}, {"seeds", 1, nullptr, 'n'}, {nullptr, 0, nullptr, 0}};
+    for (int letter; (letter = getopt_long(argc, argv, "", names, nullptr)) != -1;) {
+        char *end = nullptr;
         runner.is_verbose = runner.is_verbose || letter == 'v';
         runner.first_seed = letter == 's' ? strtoull(optarg, &end, 10) : runner.first_seed;
         runner.seeds = letter == 'n' ? strtoull(optarg, &end, 10) : runner.seeds;
-        if (letter == '?' || (end != NULL && (end == optarg || *end != 0))) {
+        if (letter == '?' || (end != nullptr && (end == optarg || *end != 0))) {
             return false;
         }
     }
@@ -203,5 +203,5 @@ int main(int argc, char **argv)
         (void)fputs(usage, stderr);
         return EXIT_USAGE;
     }
-    return _cmocka_run_group_tests("scenarios", tests, count, NULL, NULL) == 0 ? 0 : 1;
+    return _cmocka_run_group_tests("scenarios", tests, count, nullptr, nullptr) == 0 ? 0 : 1;
 }

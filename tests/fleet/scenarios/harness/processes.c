@@ -20,8 +20,8 @@ static void word_add(struct word_list *list, const char *word)
 /* Returns the next word, which may be in single quotes, or NULL at the end of the line. */
 static const char *word_next(char **rest)
 {
-    if (*rest == NULL || *(*rest += strspn(*rest, " ")) == 0) {
-        return NULL;
+    if (*rest == nullptr || *(*rest += strspn(*rest, " ")) == 0) {
+        return nullptr;
     }
     bool is_quoted = **rest == '\'';
     *rest += is_quoted;
@@ -45,7 +45,7 @@ static struct process *process_spawn(const char *host_name, char *line)
     struct word_list arguments = {{"baton"}, 1};
     struct word_list environment = {0};
     os_log(host_name, slice_of(format("---- $ %s", line)));
-    for (const char *word; (word = word_next(&line)) != NULL;) {
+    for (const char *word; (word = word_next(&line)) != nullptr;) {
         word_add(arguments.count == 1 && isupper((unsigned char)word[0]) ? &environment : &arguments, word);
         if (arguments.count == 2 && strcmp(word, "run") == 0) {
             process->status_path = format("run-%d.json", ++runs);
@@ -128,5 +128,5 @@ const char *errors_of(const struct process *process)
 
 json_t *status_file_of(const struct process *run)
 {
-    return json_load_file(run->status_path, 0, NULL);
+    return json_load_file(run->status_path, 0, nullptr);
 }

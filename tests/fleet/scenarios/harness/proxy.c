@@ -33,19 +33,19 @@ static void request_log(const struct exchange *exchange)
 
 static bool log_contains(size_t from, const char *part)
 {
-    return part != NULL && memmem(proxy.log.base + from, proxy.log.len - from, part, strlen(part)) != NULL;
+    return part != nullptr && memmem(proxy.log.base + from, proxy.log.len - from, part, strlen(part)) != nullptr;
 }
 
 void proxy_receive(void *service, struct exchange *exchange)
 {
     size_t line = proxy.log.len;
-    if (slice_is_present(exchange_header(exchange, DIRECT_HEADER, NULL))) {
+    if (slice_is_present(exchange_header(exchange, DIRECT_HEADER, nullptr))) {
         service_request(service, exchange);
         return;
     }
     request_log(exchange);
     if (log_contains(line, proxy.refused_part)) {
-        exchange_answer(exchange, proxy.status, NULL, 0, slice_of(proxy.body));
+        exchange_answer(exchange, proxy.status, nullptr, 0, slice_of(proxy.body));
     } else if (log_contains(line, proxy.held_part)) {
         CHECK(proxy.held_count < HELD_MAX);
         proxy.held[proxy.held_count].service = service;
@@ -79,8 +79,8 @@ void proxy_hold(const char *part)
 
 void proxy_pass(void)
 {
-    proxy.refused_part = NULL;
-    proxy.held_part = NULL;
+    proxy.refused_part = nullptr;
+    proxy.held_part = nullptr;
     for (int i = 0; i < proxy.held_count; i++) {
         service_request(proxy.held[i].service, proxy.held[i].exchange);
     }

@@ -20,7 +20,7 @@ static void request_send(const char *line, struct os_response *response)
         scenario_abort("%s: there is no leader", line);
     }
     const char *request =
-        format("%s\n%s\nHost: n%d\n" DIRECT_HEADER ": 1\n\n%s", method, target, node, body != NULL ? body : "");
+        format("%s\n%s\nHost: n%d\n" DIRECT_HEADER ": 1\n\n%s", method, target, node, body != nullptr ? body : "");
     machine_send_request(host(OPERATOR_HOST), format("http://n%d", node), slice_of(request), response);
     if (!advance_until(response_has_ended, response, 10 * SECOND_MS)) {
         scenario_abort("%s: no response", line);
@@ -36,12 +36,12 @@ json_t *http(const char *text, ...)
     va_end(arguments);
     request_send(line, &response);
     if (strncmp(line, "GET ", 4) == 0 && response.status == 404) {
-        return NULL;
+        return nullptr;
     }
     if (response.status / 100 != 2) {
         scenario_abort("%s: %u %s", line, response.status, text_of(&response.body));
     }
-    return json_loads(text_of(&response.body), 0, NULL);
+    return json_loads(text_of(&response.body), 0, nullptr);
 }
 
 unsigned http_status(const char *text, ...)

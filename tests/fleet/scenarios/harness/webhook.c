@@ -18,14 +18,14 @@ void webhook_open(void)
 
 int webhook_receive(const char *url, const char *body)
 {
-    if (strstr(url, "switch") != NULL) {
+    if (strstr(url, "switch") != nullptr) {
         webhook.pings++;
         return 200;
     }
     os_log("webhook", slice_of(format("---- %d for %s", webhook.status, body)));
     webhook.attempts++;
     if (webhook.status == 200) {
-        CHECK(json_array_append_new(webhook.messages, json_loads(body, 0, NULL)) == 0);
+        CHECK(json_array_append_new(webhook.messages, json_loads(body, 0, nullptr)) == 0);
     }
     return webhook.status;
 }
@@ -69,5 +69,5 @@ json_t *webhook_message(const char *name, const char *state)
             return message;
         }
     }
-    return NULL;
+    return nullptr;
 }

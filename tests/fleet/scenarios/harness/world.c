@@ -52,20 +52,20 @@ static void flag_set(void *flag)
 bool advance_until(bool (*is_met)(const void *context), const void *context, int64_t most_ms)
 {
     bool is_over = false;
-    struct sim_event *end = sim_schedule(&world, NULL, (uint64_t)most_ms * SIM_MS, SIM_SCENARIO, flag_set, &is_over);
-    while (!is_over && (is_met == NULL || !is_met(context))) {
+    struct sim_event *end = sim_schedule(&world, nullptr, (uint64_t)most_ms * SIM_MS, SIM_SCENARIO, flag_set, &is_over);
+    while (!is_over && (is_met == nullptr || !is_met(context))) {
         CHECK(sim_step(&world));
         if (world.failed) {
             scenario_abort("%s", world.failure);
         }
     }
-    sim_cancel(&world, is_over ? NULL : end);
+    sim_cancel(&world, is_over ? nullptr : end);
     return !is_over;
 }
 
 void advance_by(int64_t ms)
 {
-    (void)advance_until(NULL, NULL, ms);
+    (void)advance_until(nullptr, nullptr, ms);
 }
 
 void advance_to(const char *time)
@@ -80,8 +80,8 @@ static bool time_parse(const char *time, int64_t *at_ms)
 {
     struct tm parts = {0};
     const char *rest = strptime(time, "%H:%M", &parts);
-    rest = rest != NULL && *rest == ':' ? strptime(rest, ":%S", &parts) : rest;
-    if (rest == NULL) {
+    rest = rest != nullptr && *rest == ':' ? strptime(rest, ":%S", &parts) : rest;
+    if (rest == nullptr) {
         return false;
     }
     char *unit;
@@ -104,7 +104,7 @@ static const char *instant_render(int64_t at_ms)
 {
     struct tm parts;
     char text[32];
-    CHECK(gmtime_r(&(time_t){at_ms / SECOND_MS}, &parts) != NULL && strftime(text, sizeof text, "%FT%T", &parts) > 0);
+    CHECK(gmtime_r(&(time_t){at_ms / SECOND_MS}, &parts) != nullptr && strftime(text, sizeof text, "%FT%T", &parts) > 0);
     return format("%s", text);
 }
 
@@ -124,7 +124,7 @@ const char *occurrence_of(const char *firing)
 void *allocate(size_t size)
 {
     void *memory = calloc(1, size);
-    CHECK(memory != NULL);
+    CHECK(memory != nullptr);
     return memory;
 }
 
@@ -152,7 +152,7 @@ const char *text_of(const struct buffer *buffer)
 char *with_double_quotes(const char *json)
 {
     char *copy = format("%s", json);
-    for (char *quote = copy; (quote = strchr(quote, '\'')) != NULL;) {
+    for (char *quote = copy; (quote = strchr(quote, '\'')) != nullptr;) {
         *quote = '"';
     }
     return copy;
@@ -161,7 +161,7 @@ char *with_double_quotes(const char *json)
 int count_of(const char *text, const char *part)
 {
     int count = 0;
-    for (; (text = strstr(text, part)) != NULL; text += strlen(part)) {
+    for (; (text = strstr(text, part)) != nullptr; text += strlen(part)) {
         count++;
     }
     return count;
@@ -171,14 +171,14 @@ int count_of(const char *text, const char *part)
 void write_file(const char *path, struct slice content)
 {
     FILE *file = fopen("new", "we");
-    CHECK(file != NULL && fwrite(content.base, 1, content.len, file) == content.len && fclose(file) == 0);
+    CHECK(file != nullptr && fwrite(content.base, 1, content.len, file) == content.len && fclose(file) == 0);
     CHECK(rename("new", path) == 0);
 }
 
 const char *json_text(const json_t *object, const char *key)
 {
     const char *text = json_string_value(json_object_get(object, key));
-    return text != NULL ? text : "";
+    return text != nullptr ? text : "";
 }
 
 json_t *json_find(const json_t *array, const char *key, const char *value)
@@ -188,5 +188,5 @@ json_t *json_find(const json_t *array, const char *key, const char *value)
             return json_array_get(array, i);
         }
     }
-    return NULL;
+    return nullptr;
 }

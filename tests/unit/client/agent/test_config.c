@@ -37,7 +37,7 @@ static bool check_file(const char *name)
     (void)snprintf(path, sizeof path, CONFIG_FILES "/%s", name);
     read_wanted(path, wanted, sizeof wanted);
     struct config *config = config_load(path, CONFIG_YAML, NOW_S, why);
-    const char *said = config != NULL ? "right" : why + strlen(path) + 1;
+    const char *said = config != nullptr ? "right" : why + strlen(path) + 1;
     said += *said == ' ';
     if (strcmp(said, wanted) != 0) {
         fail_msg("%s: \"%s\" instead of \"%s\"", name, said, wanted);
@@ -53,8 +53,8 @@ static void test_every_sample_file_gives_its_expected_result(void **state)
     int wrong = 0;
     DIR *directory = opendir(CONFIG_FILES);
     assert_non_null(directory);
-    for (struct dirent *entry; (entry = readdir(directory)) != NULL;) {
-        if (strstr(entry->d_name, ".yaml") != NULL) {
+    for (struct dirent *entry; (entry = readdir(directory)) != nullptr;) {
+        if (strstr(entry->d_name, ".yaml") != nullptr) {
             int *count = check_file(entry->d_name) ? &right : &wrong;
             ++*count;
         }
@@ -185,7 +185,7 @@ static void test_zones_follow_their_files(void **state)
     assert_non_null(mkdtemp(root));
     (void)snprintf(folder, sizeof folder, "%s/Europe", root);
     assert_int_equal(mkdir(folder, 0700) | setenv("TZDIR", root, 1), 0);
-    for (size_t i = 0; i < sizeof spellings / sizeof spellings[0]; i++) {
+    for (size_t i = 0; i < _Countof(spellings); i++) {
         (void)snprintf(link, sizeof link, "%s/%s", folder, spellings[i]);
         replace_link(link, "/usr/share/zoneinfo/Asia/Tokyo");
         struct config *config = config_load(CONFIG_FILES "/right.yaml", CONFIG_YAML, start_s, why);
@@ -226,7 +226,7 @@ static void test_what_defaults_and_parents_pass_on(void **state)
     assert_string_equal(report->spec.cron, "0 1 * * *");
     assert_string_equal(report->timetable.zone->name, "Asia/Tokyo");
     assert_int_equal(report->spec.constraints.pause_ms, 0);
-    assert_true(report->spec.constraints.group == NULL && report->limit == NULL && report->spec.only_if == NULL);
+    assert_true(report->spec.constraints.group == nullptr && report->limit == nullptr && report->spec.only_if == nullptr);
     assert_string_equal(vacuum->schedule, "staging.vacuum@db-1");
     assert_string_equal(vacuum->spec.constraints.after[0], "staging.backup");
     assert_string_equal(vacuum->spec.constraints.on_error, "continue");
@@ -241,7 +241,7 @@ int main(void)
     /* These variables would override the defaults of settings that a file omits. */
     static const char *const variables[] = {"BATON_HOLDER", "BATON_ENDPOINT", "BATON_TOKEN_FILE", "BATON_CA_FILE",
                                             "BATON_PREFIX"};
-    for (size_t i = 0; i < sizeof variables / sizeof variables[0]; i++) {
+    for (size_t i = 0; i < _Countof(variables); i++) {
         (void)unsetenv(variables[i]);
     }
     const struct CMUnitTest tests[] = {
@@ -254,5 +254,5 @@ int main(void)
         cmocka_unit_test(test_a_file_that_is_not_there),
         cmocka_unit_test(test_zones_follow_their_files),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

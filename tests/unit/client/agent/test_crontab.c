@@ -32,7 +32,7 @@ static struct config *load_bytes(const char *text, size_t len, enum config_forma
 static struct config *load(const char *text)
 {
     struct config *config = load_bytes(text, strlen(text), CONFIG_CRONTAB);
-    if (config == NULL) {
+    if (config == nullptr) {
         fail_msg("%s", why);
     }
     return config;
@@ -40,7 +40,7 @@ static struct config *load(const char *text)
 
 static void assert_has(const char *text, const char *part)
 {
-    if (strstr(text, part) == NULL) {
+    if (strstr(text, part) == nullptr) {
         fail_msg("\"%s\" lacks \"%s\"", text, part);
     }
 }
@@ -49,7 +49,7 @@ static void assert_variable(const struct config_job *job, const char *name, cons
 {
     int found = 0;
     char **environment = config_job_environment(job);
-    for (char **entry = environment; *entry != NULL; entry++) {
+    for (char **entry = environment; *entry != nullptr; entry++) {
         if (strncmp(*entry, name, strlen(name)) == 0 && (*entry)[strlen(name)] == '=') {
             assert_string_equal(*entry + strlen(name) + 1, value);
             found++;
@@ -80,7 +80,7 @@ static int count_host_local_warnings(const char *before, const char *command, en
     assert_non_null(config);
     int count = 0;
     for (int i = 0; i < config->warning_count; i++) {
-        count += strstr(config->warnings[i], format == CONFIG_YAML ? "add hosts: each" : "hosts=each") != NULL;
+        count += strstr(config->warnings[i], format == CONFIG_YAML ? "add hosts: each" : "hosts=each") != nullptr;
     }
     config_close(config);
     return count;
@@ -122,7 +122,7 @@ static void test_per_node_maintenance_gets_a_warning_until_hosts_is_set(void **s
         {"test -e /run/reboot-required", 0},
         {"ping 127.0.0.10 fe80::1", 0},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         const char *command = cases[i].command;
         const char *yaml = "jobs:\n- job: a\n  cron: '@daily'\n  shell: ";
         if (count_host_local_warnings("@daily ", command, CONFIG_CRONTAB) != cases[i].warnings ||
@@ -147,10 +147,10 @@ static void assert_warning(const char *keys, const char *line, const char *part)
     int len = snprintf(text, sizeof text, "jobs: [{job: a, %s, shell: '%s'}]", keys, line);
     struct config *config = load_bytes(text, (size_t)len, CONFIG_YAML);
     assert_non_null(config);
-    if (config->warning_count != (part != NULL)) {
+    if (config->warning_count != (part != nullptr)) {
         fail_msg("%d warnings for %s", config->warning_count, text);
     }
-    if (part != NULL) {
+    if (part != nullptr) {
         assert_has(config->warnings[0], part);
     }
     config_close(config);
@@ -162,10 +162,10 @@ static void test_two_day_fields_get_a_warning_only_in_yaml(void **state)
     assert_warning("cron: 0 1 8-14 * 7", "true", "and sun#2 as");
     assert_warning("cron: 0 1 10-16 * thu", "true", "and tue#2+2 as");
     assert_warning("cron: 0 1 13 * fri", "true", "such as");
-    assert_warning("cron: 0 1 13 * fri, either_day: true", "true", NULL);
-    assert_warning("cron: 0 1 */2 * fri", "true", NULL);
+    assert_warning("cron: 0 1 13 * fri, either_day: true", "true", nullptr);
+    assert_warning("cron: 0 1 */2 * fri", "true", nullptr);
     assert_warning("cron: 0 3 * * *; 0 1 8-14 * 7", "true", "and sun#2 as");
-    assert_warning("cron: 0 3 1 * *; 0 1 * * fri", "true", NULL);
+    assert_warning("cron: 0 3 1 * *; 0 1 * * fri", "true", nullptr);
     struct config *config = load("0 1 8-14 * sun true\n");
     assert_int_equal(config->warning_count, 0);
     config_close(config);
@@ -182,12 +182,12 @@ static void test_a_date_guard_gets_a_warning_if_it_fails_the_line(void **state)
         "[ $(date +%w) = 0 ] && exit; job",   "if [ $(date +%w) = 0 ] && a; then b; fi",
         "[ -s /srv/$(date +%F) ] && job",     "[ $A = 1 ] && job $(date +%F)",
         "[ $(date +%s) -lt $END ] && job"};
-    for (size_t i = 0; i < sizeof failing / sizeof failing[0]; i++) {
+    for (size_t i = 0; i < _Countof(failing); i++) {
         assert_warning("every: 1h", failing[i], "|| exit 0");
-        assert_warning("every: 1h, success_codes: 0", failing[i], NULL);
+        assert_warning("every: 1h, success_codes: 0", failing[i], nullptr);
     }
-    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
-        assert_warning("every: 1h", others[i], NULL);
+    for (size_t i = 0; i < _Countof(others); i++) {
+        assert_warning("every: 1h", others[i], nullptr);
     }
     static const char list[] = "jobs: [{job: a, every: 1h, command: [/bin/sh, -lc, '[ $(date +%w) = 0 ] && job']}]";
     struct config *config = load_bytes(list, strlen(list), CONFIG_YAML);
@@ -200,10 +200,10 @@ static void assert_crontab_warning(const char *text, const char *part)
 {
     struct config *config = load(text);
     assert_non_null(config);
-    if (config->warning_count != (part != NULL)) {
+    if (config->warning_count != (part != nullptr)) {
         fail_msg("%d warnings for %s", config->warning_count, text);
     }
-    if (part != NULL) {
+    if (part != nullptr) {
         assert_has(config->warnings[0], part);
     }
     config_close(config);
@@ -223,18 +223,18 @@ static void test_a_step_that_was_meant_as_weeks_gets_a_warning(void **state)
         {"0 1 */15 * 3", "2w from 2027-01-06"},
         {"0 1 */21 * 3", "3w from 2027-01-06"},
         {"0 1 1-31/14 * wed", "2w from 2027-01-06 01:00, or set either_day to true"},
-        {"0 1 * * */2", NULL},
-        {"0 1 * * mon-fri/2", NULL},
-        {"0 1 * * sun,tue,thu,sat", NULL},
-        {"0 1 */14 * *", NULL},
-        {"0 1 */14 * 0-6", NULL},
-        {"0 1 */28,1-7 * sun", NULL},
-        {"0 1 1-7 * */7", NULL},
-        {"0/2 */14 * 1/2 sun", NULL},
-        {"@every 2w from 2027-01-03 01:00", NULL},
+        {"0 1 * * */2", nullptr},
+        {"0 1 * * mon-fri/2", nullptr},
+        {"0 1 * * sun,tue,thu,sat", nullptr},
+        {"0 1 */14 * *", nullptr},
+        {"0 1 */14 * 0-6", nullptr},
+        {"0 1 */28,1-7 * sun", nullptr},
+        {"0 1 1-7 * */7", nullptr},
+        {"0/2 */14 * 1/2 sun", nullptr},
+        {"@every 2w from 2027-01-03 01:00", nullptr},
     };
     char text[128];
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         (void)snprintf(text, sizeof text, "cron: '%s'", cases[i][0]);
         assert_warning(text, "true", cases[i][1]);
         (void)snprintf(text, sizeof text, "%s true\n", cases[i][0]);
@@ -242,11 +242,11 @@ static void test_a_step_that_was_meant_as_weeks_gets_a_warning(void **state)
     }
     assert_warning("cron: CRON_TZ=Europe/Berlin 0 0 1 ? * sun/2", "true", "every: 2w");
     assert_warning("cron: 0 1 * * sun/2; 0 3 1 * *", "true", "a job of its own, with every: 2w");
-    assert_warning("cron: CRON_TZ=Etc/UTC @weekly", "true", NULL);
-    assert_warning("cron: 0 1 */14 * wed, either_day: false", "true", NULL);
-    assert_warning("cron: 0 1 1-31/14 * wed, either_day: true", "true", NULL);
+    assert_warning("cron: CRON_TZ=Etc/UTC @weekly", "true", nullptr);
+    assert_warning("cron: 0 1 */14 * wed, either_day: false", "true", nullptr);
+    assert_warning("cron: 0 1 1-31/14 * wed, either_day: true", "true", nullptr);
     assert_crontab_warning("0 1 * * sun/2 true\n", "@every 2w");
-    assert_crontab_warning("# baton: either_day=false\n0 1 */14 * wed true\n", NULL);
+    assert_crontab_warning("# baton: either_day=false\n0 1 */14 * wed true\n", nullptr);
 }
 
 static void test_a_line_that_hides_its_exit_code_gets_a_warning(void **state)
@@ -261,36 +261,36 @@ static void test_a_line_that_hides_its_exit_code_gets_a_warning(void **state)
         {"job | sort | grep -e ok --invert-match &>log", grep},
         {"(cd /; job | fgrep -v ok) >log.$(id -u)", grep},
         {"flock lock bash -lc 'job | grep -v ok'", grep},
-        {"job | grep -v ok || true", NULL},
-        {"job | { grep -v ok || true; }", NULL},
-        {"job | grep -v ok | sort", NULL},
-        {"job | grep -v ok &", NULL},
-        {"! job | grep -v ok", NULL},
-        {"job | grep -qv ok", NULL},
-        {"job | grep -e -v -ev 'a -v' -- -v", NULL},
-        {"job | pgrep -v ok", NULL},
-        {"grep -v ok log", NULL},
-        {"job $(list | grep -v ok) -c 'a | grep -v b' # | grep -v c", NULL},
-        {"out=$(job 2>&1); code=$?; echo \"$out\" | grep -v ok; exit $code", NULL},
+        {"job | grep -v ok || true", nullptr},
+        {"job | { grep -v ok || true; }", nullptr},
+        {"job | grep -v ok | sort", nullptr},
+        {"job | grep -v ok &", nullptr},
+        {"! job | grep -v ok", nullptr},
+        {"job | grep -qv ok", nullptr},
+        {"job | grep -e -v -ev 'a -v' -- -v", nullptr},
+        {"job | pgrep -v ok", nullptr},
+        {"grep -v ok log", nullptr},
+        {"job $(list | grep -v ok) -c 'a | grep -v b' # | grep -v c", nullptr},
+        {"out=$(job 2>&1); code=$?; echo \"$out\" | grep -v ok; exit $code", nullptr},
         {"test -x job && test ! -d /run/systemd/system && job | logger", systemd},
         {"test -x job -a \\! -d /run/systemd/system && job", systemd},
         {"[ !\t-e \"/run/systemd/system/\" ] && job", systemd},
         {"! [ -d /run/systemd/system ] && job", systemd},
-        {"test -d /run/systemd/system || job", NULL},
-        {"test -d /run/systemd/system && job", NULL},
-        {"test ! -d /run/systemd/system || exit 0; job", NULL},
-        {"test ! -d /run/systemd/system && job || true", NULL},
-        {"test ! -e /run/systemd/system/job.timer && job", NULL},
-        {"[ ! -d /run/systemd/system -o -e force ] && job", NULL},
-        {"if [ -x job ] && [ ! -d /run/systemd/system ] && a; then job; fi", NULL},
-        {"(", NULL},
+        {"test -d /run/systemd/system || job", nullptr},
+        {"test -d /run/systemd/system && job", nullptr},
+        {"test ! -d /run/systemd/system || exit 0; job", nullptr},
+        {"test ! -d /run/systemd/system && job || true", nullptr},
+        {"test ! -e /run/systemd/system/job.timer && job", nullptr},
+        {"[ ! -d /run/systemd/system -o -e force ] && job", nullptr},
+        {"if [ -x job ] && [ ! -d /run/systemd/system ] && a; then job; fi", nullptr},
+        {"(", nullptr},
     };
     char text[160];
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         (void)snprintf(text, sizeof text, "@daily %s\n", cases[i][0]);
         assert_crontab_warning(text, cases[i][1]);
     }
-    assert_crontab_warning("# baton: success_codes=0\n@daily job | grep -v ok\n", NULL);
+    assert_crontab_warning("# baton: success_codes=0\n@daily job | grep -v ok\n", nullptr);
     assert_warning("every: 1h", "job |\n\n grep -v ok", grep);
 }
 
@@ -312,7 +312,7 @@ static void test_variables_apply_to_the_jobs_below(void **state)
                                        {"SHELL", "/bin/sh"},
                                        {"LOGNAME", getpwuid(geteuid())->pw_name},
                                        {"HOME", getpwuid(geteuid())->pw_dir}};
-    for (size_t i = 0; i < sizeof expected / sizeof expected[0]; i++) {
+    for (size_t i = 0; i < _Countof(expected); i++) {
         assert_variable(one, expected[i][0], expected[i][1]);
     }
     assert_true(one->has_clean_environment && one->is_crontab_line);
@@ -348,7 +348,7 @@ static void test_time_is_local_unless_cron_tz_says_otherwise(void **state)
     struct config *config = load("@daily a\nTZ=Asia/Tokyo\n0 3 * * * b\nCRON_TZ=America/New_York\n0 3 * * * c\n"
                                  "# baton: timezone=UTC\n0 3 * * * d\nCRON_TZ=\n0 3 * * * e\n@every 10s f\n");
     const int64_t hours[] = {23, 2, 8, 3, 2};
-    for (size_t i = 0; i < sizeof hours / sizeof hours[0]; i++) {
+    for (size_t i = 0; i < _Countof(hours); i++) {
         assert_int_equal(first_firing_s(&config->jobs[i]), hours[i] * HOUR_S);
     }
     assert_int_equal(first_firing_s(&config->jobs[5]), 10);
@@ -413,15 +413,15 @@ static void test_no_part_of_a_value_names_a_job(void **state)
         {"A='cd x' dump; PW='secret' other", "other", "secret"},
         {"PW='never closed dump", "job", "never"},
         {"PW='secret' >/tmp/x", "job", "secret"},
-        {"PW=secret dump", "dump", NULL},
-        {"PW='' dump", "dump", NULL},
-        {"PW='###' dump", "job", NULL},
-        {"export PW='secret'; dump", "dump", NULL},
-        {"env PW='secret' dump", "env", NULL},
-        {"A=1 \"dump\" --to='x y'", "dump", NULL},
-        {"test -n \"$(pgrep x | head)\" || dump", "head", NULL},
+        {"PW=secret dump", "dump", nullptr},
+        {"PW='' dump", "dump", nullptr},
+        {"PW='###' dump", "job", nullptr},
+        {"export PW='secret'; dump", "dump", nullptr},
+        {"env PW='secret' dump", "env", nullptr},
+        {"A=1 \"dump\" --to='x y'", "dump", nullptr},
+        {"test -n \"$(pgrep x | head)\" || dump", "head", nullptr},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char text[128];
         (void)snprintf(text, sizeof text, "@daily %s\n", cases[i][0]);
         struct config *config = load(text);
@@ -429,8 +429,8 @@ static void test_no_part_of_a_value_names_a_job(void **state)
         const char *hash = strrchr(job->schedule, '-');
         (void)snprintf(text, sizeof text, "cron.%s%s", cases[i][1], hash);
         assert_string_equal(job->schedule, text);
-        (void)snprintf(text, sizeof text, "cron.%s%s", cases[i][2] != NULL ? cases[i][2] : "", hash);
-        assert_string_equal(job->legacy_id != NULL ? job->legacy_id : "", cases[i][2] != NULL ? text : "");
+        (void)snprintf(text, sizeof text, "cron.%s%s", cases[i][2] != nullptr ? cases[i][2] : "", hash);
+        assert_string_equal(job->legacy_id != nullptr ? job->legacy_id : "", cases[i][2] != nullptr ? text : "");
         config_close(config);
     }
 }
@@ -491,23 +491,23 @@ static void test_mistyped_settings_get_a_warning_and_prose_does_not(void **state
         {"## Baton; hosts = each on_failure='echo no' # why", "\"# baton:\""},
         {"# baton defaults parallel=2", "\"# baton defaults:\""},
         {"# baton-default: attempts=two", "\"# baton defaults:\""},
-        {"# Baton: attempts=2", NULL},
-        {"# baton", NULL},
-        {"# baton runs this with hosts=each", NULL},
-        {"# baton hosts=each would be wrong here", NULL},
-        {"# baton https://example.org/?page=1", NULL},
-        {"# baton --timeout=1m", NULL},
-        {"# BATON_TTL=1m", NULL},
-        {"# BATON=/usr/bin/baton", NULL},
+        {"# Baton: attempts=2", nullptr},
+        {"# baton", nullptr},
+        {"# baton runs this with hosts=each", nullptr},
+        {"# baton hosts=each would be wrong here", nullptr},
+        {"# baton https://example.org/?page=1", nullptr},
+        {"# baton --timeout=1m", nullptr},
+        {"# BATON_TTL=1m", nullptr},
+        {"# BATON=/usr/bin/baton", nullptr},
     };
     (void)state;
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         char text[256];
         (void)snprintf(text, sizeof text, "# baton: job=named\n%s\n0 3 * * * work\n", rows[i][0]);
         struct config *config = load(text);
         assert_string_equal(config->jobs[0].schedule, "named");
-        assert_int_equal(config->warning_count, rows[i][1] != NULL);
-        if (rows[i][1] != NULL) {
+        assert_int_equal(config->warning_count, rows[i][1] != nullptr);
+        if (rows[i][1] != nullptr) {
             assert_has(config->warnings[0], ":2: warning: this comment is ignored");
             assert_has(config->warnings[0], rows[i][1]);
         }
@@ -582,7 +582,7 @@ static void test_errors_have_place_and_cause(void **state)
         {"\n\n# baton: schedule=x\n@daily a\n# baton: schedule=x\n@daily b",
          ":5: the name \"x\" already has a job, in line 3"},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         assert_null(load_bytes(cases[i][0], strlen(cases[i][0]), CONFIG_CRONTAB));
         assert_has(why, cases[i][1]);
     }
@@ -669,5 +669,5 @@ int main(void)
         cmocka_unit_test(test_errors_have_place_and_cause),
         cmocka_unit_test(test_the_user_column),
     };
-    return cmocka_run_group_tests(tests, set_up, NULL);
+    return cmocka_run_group_tests(tests, set_up, nullptr);
 }

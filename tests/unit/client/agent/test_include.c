@@ -59,7 +59,7 @@ static int tear_down(void **state)
 {
     (void)state;
     config_close(config);
-    config = NULL;
+    config = nullptr;
     return nftw(directory, remove_entry, 4, FTW_DEPTH | FTW_PHYS);
 }
 
@@ -70,7 +70,7 @@ static const char *load(void)
     struct config_verdict verdict;
     options.previous = config;
     struct config *loaded = config_load_first(&options, NOW_S, why, &verdict);
-    if (loaded == NULL) {
+    if (loaded == nullptr) {
         return "rejected";
     }
     config_close(config);
@@ -107,7 +107,7 @@ static void test_patterns(void **state)
     put("main.yaml", "include: [d/*, d/a.yaml, absent/*, absent.yaml, '*.yaml']\n");
     assert_string_equal(load(), "");
     static const char *const paths[] = {"d/a.yaml", "d/a.yaml~", "d/.a.yaml", "d/#a.yaml#", "d/a.yaml.dpkg-new"};
-    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
+    for (size_t i = 0; i < _Countof(paths); i++) {
         put(paths[i], JOBS(JOB("x")));
     }
     assert_string_equal(load(), "a:x");
@@ -130,10 +130,10 @@ static void test_a_file_with_the_other_ending_is_reported(void **state)
         {"d/*.yaml", "a:x", "/d/a.yml: not loaded"},
         {"d/a*.yml", "a:y", "/d/a.yaml: not loaded"},
         {"d/a.yml", "a:y", "/d/a.yaml: not loaded"},
-        {"[d/*.yaml, ./d/a*.yml]", "a:x a:y", NULL},
-        {"d/a.y*ml", "a:x a:y", NULL},
-        {"'*.yml'", "", NULL}, /* matches only the main file */
-        {"link/*.yaml", "b:y", NULL},
+        {"[d/*.yaml, ./d/a*.yml]", "a:x a:y", nullptr},
+        {"d/a.y*ml", "a:x a:y", nullptr},
+        {"'*.yml'", "", nullptr}, /* matches only the main file */
+        {"link/*.yaml", "b:y", nullptr},
     };
     put("d/a.yaml", JOBS(JOB("x")));
     put("d/a.yml", JOBS(JOB("y")));
@@ -142,13 +142,13 @@ static void test_a_file_with_the_other_ending_is_reported(void **state)
     assert_int_equal(mkdir("link", 0755), 0);
     put("link/b.yml", JOBS(JOB("y")));
     assert_int_equal(symlink("b.yml", "link/b.yaml"), 0);
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char text[64];
         (void)snprintf(text, sizeof text, "include: %s\n", cases[i].include);
         put("main.yaml", text);
         assert_string_equal(load(), cases[i].jobs);
-        assert_int_equal(config->error_count, cases[i].problem != NULL);
-        assert_true(cases[i].problem == NULL || strstr(last_problem(), cases[i].problem) != NULL);
+        assert_int_equal(config->error_count, cases[i].problem != nullptr);
+        assert_true(cases[i].problem == nullptr || strstr(last_problem(), cases[i].problem) != nullptr);
     }
 }
 
@@ -214,7 +214,7 @@ static void test_an_error_costs_only_its_file(void **state)
     assert_string_equal(load(), "a:! b:y");
     put("d/a.yaml", JOBS(JOB("x")));
     assert_string_equal(load(), "a:x b:y");
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         put("d/a.yaml", texts[i]);
         assert_string_equal(load(), "a:x a:! b:y");
         assert_non_null(strstr(last_problem(), "/d/a.yaml"));
@@ -237,7 +237,7 @@ static void test_files_that_are_out_of_reach_keep_their_jobs(void **state)
     options.changing = changing;
     assert_int_equal(rename("d", "away"), 0);
     assert_string_equal(load(), "a:x");
-    options.changing = NULL;
+    options.changing = nullptr;
     json_decref(changing);
     assert_int_equal(symlink("d", "d"), 0); /* a symlink loop is unreadable even for root */
     assert_string_equal(load(), "*:! a:x a:!");
@@ -322,5 +322,5 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_after_across_files, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_a_typo_in_after_removes_no_job, set_up, tear_down),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

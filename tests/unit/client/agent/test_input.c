@@ -57,15 +57,15 @@ static void assert_file_gets(const char *wanted)
     char why[CONFIG_WHY_BYTES];
     assert_int_equal(fflush(file), 0);
     struct config *config = config_load(path, CONFIG_YAML, NOW_S, why);
-    const char *said = config == NULL              ? why
-                       : config->awaited != NULL   ? config->awaited
+    const char *said = config == nullptr              ? why
+                       : config->awaited != nullptr   ? config->awaited
                        : config->warning_count > 0 ? config->warnings[0]
-                                                   : NULL;
-    said = said != NULL ? said + strlen(path) + 1 : "";
+                                                   : nullptr;
+    said = said != nullptr ? said + strlen(path) + 1 : "";
     if (strncmp(said, wanted, wanted[0] != 0 ? strlen(wanted) : 1) != 0) {
         fail_msg("\"%s\" instead of \"%s\"", said, wanted);
     }
-    assert_true(config == NULL || config->warning_count <= 1);
+    assert_true(config == nullptr || config->warning_count <= 1);
     config_close(config);
 }
 
@@ -140,7 +140,7 @@ static void test_mistakes_get_their_line_and_cause(void **state)
          "5: warning: command: there is no such"},
         {HEAD "    every: 1m\n    command: [ls]\n    environment: {PATH: \"/no:/bin\"}\n", ""},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         for (int form = PLAIN; form < FORMS; form++) {
             file_begin(cases[i][0], (enum form)form);
             assert_file_gets(cases[i][1]);
@@ -192,20 +192,20 @@ static void test_limits(void **state)
         const char *after;
         const char *wanted;
     } cases[] = {
-        {"jobs: ", "[", NULL, "1: lists and mappings are nested more than 16 deep"},
-        {"jobs: ", "{a: ", NULL, "1: lists and mappings are nested more than 16 deep"},
-        {"jobs:\n", "- ", NULL, "2: lists and mappings are nested more than 16 deep"},
+        {"jobs: ", "[", nullptr, "1: lists and mappings are nested more than 16 deep"},
+        {"jobs: ", "{a: ", nullptr, "1: lists and mappings are nested more than 16 deep"},
+        {"jobs:\n", "- ", nullptr, "2: lists and mappings are nested more than 16 deep"},
         {"jobs: [", "&a", " x,", "1: there are more than 1000 anchors"},
         {"", "%TAG !a", "! x\n", "1001: there are more than 1000 anchors"},
         {DAILY "    environment:\n", "      A", ": x\n", "7: a mapping has more than 1000 keys"},
-        {DAILY "holder: ", "xxx", NULL, "6: a string in \"holder\" is longer than 4096 bytes"},
-        {HEAD "    command: [", "x,", NULL, "4: a [ or { in this line isn't closed"},
+        {DAILY "holder: ", "xxx", nullptr, "6: a string in \"holder\" is longer than 4096 bytes"},
+        {HEAD "    command: [", "x,", nullptr, "4: a [ or { in this line isn't closed"},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         file_begin(cases[i].head, PLAIN);
         for (int n = 0; n < 2000; n++) {
             (void)fputs(cases[i].before, file);
-            if (cases[i].after != NULL) {
+            if (cases[i].after != nullptr) {
                 (void)fprintf(file, "%d%s", n, cases[i].after);
             }
         }
@@ -218,7 +218,7 @@ int main(void)
     (void)clearenv();
     (void)setenv(CLIENT_FILE_VARIABLE, "/dev/null", 1);
     file = fdopen(memfd_create("agent.yaml", MFD_CLOEXEC), "w");
-    if (file == NULL) {
+    if (file == nullptr) {
         return 1;
     }
     (void)snprintf(path, sizeof path, "/proc/self/fd/%d", fileno(file));
@@ -229,5 +229,5 @@ int main(void)
         cmocka_unit_test(test_pasted_text),
         cmocka_unit_test(test_limits),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

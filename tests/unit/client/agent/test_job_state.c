@@ -93,7 +93,7 @@ static bool step(struct scene *scene, struct action *action)
     }
     const struct moment later = {scene->now.wall_ms, scene->now.boot_ms + FIRING_SPREAD_MS};
     job_state_cancel_surplus(&scene->job_state);
-    for (struct pending *pending = scene->job_state.pendings; pending != NULL; pending = pending->next) {
+    for (struct pending *pending = scene->job_state.pendings; pending != nullptr; pending = pending->next) {
         if (pending->firing.state != FIRING_WAITING) {
             continue;
         }
@@ -104,10 +104,10 @@ static bool step(struct scene *scene, struct action *action)
         }
         (void)snprintf(action->what, sizeof action->what, "%s",
                        next == FIRING_ASKING           ? "start"
-                       : pending->cancelled_by != NULL ? "skip other"
+                       : pending->cancelled_by != nullptr ? "skip other"
                                                        : "skip window_over");
         memcpy(action->occurrence, pending->firing.name, FIRING_NAME_BYTES);
-        scene->firing = next == FIRING_ASKING ? pending : NULL;
+        scene->firing = next == FIRING_ASKING ? pending : nullptr;
         if (next != FIRING_ASKING) {
             job_state_finish(pending, SKIP_OTHER);
         }
@@ -303,7 +303,7 @@ static void test_a_clock_that_is_set_forward_and_back_loses_nothing(void **state
         print_message("%d ", (int)started[i]);
     }
     /* The firing at 3600 s is requested twice. The service would refuse the second request. */
-    assert_int_equal(n, sizeof wanted / sizeof wanted[0]);
+    assert_int_equal(n, _Countof(wanted));
     assert_memory_equal(started, wanted, sizeof wanted);
     scene_end(&scene);
 }
@@ -375,12 +375,12 @@ static void test_pending_firings_are_bounded_and_the_oldest_goes(void **state)
     pending_tell(scene.firing, FIRING_STARTED, &scene.now);
     job_state_started(scene.firing);
     for (int i = 1; i <= JOB_STATE_PENDING_MAX + 1; i++) {
-        assert_false(running->next != NULL && running->next->cancelled_by != NULL);
+        assert_false(running->next != nullptr && running->next->cancelled_by != nullptr);
         pass(&scene, 10, 0);
         expect_at(&scene, "start", 10 * i);
     }
-    assert_true(running->cancelled_by == NULL && running->next->cancelled_by != NULL &&
-                running->next->next->cancelled_by == NULL);
+    assert_true(running->cancelled_by == nullptr && running->next->cancelled_by != nullptr &&
+                running->next->next->cancelled_by == nullptr);
     scene_end(&scene);
 }
 
@@ -452,7 +452,7 @@ static void test_the_ledger_tells_what_to_resume(void **state)
         {5, true, JOB_STATE_SERVICE_DOWN, "start"}, {9, true, JOB_STATE_SERVICE_DOWN, ""},
         {5, true, JOB_STATE_REBOOTING, "start"},    {5, false, JOB_STATE_REBOOTING, ""},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct scene scene;
         scene_make(&scene);
         scene.job.spec.window_ms *= cases[i].has_window;
@@ -527,7 +527,7 @@ static void test_a_job_that_leaves_drops_what_has_not_started(void **state)
     scene_begin(&scene);
     pass(&scene, 3 * HOUR_S, 0);
     expect(&scene, "", 0);
-    scene.job_state.job = NULL;
+    scene.job_state.job = nullptr;
     expect(&scene, "skip other", 3);
     assert_null(scene.job_state.pendings);
     scene_end(&scene);
@@ -572,7 +572,7 @@ static void test_a_new_id_catches_up_on_nothing(void **state)
         {10, false, true, 0, "start"},
         {10, false, false, INT64_MAX, "start"},
     };
-    for (size_t i = 0; i < 2 * sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < 2 * _Countof(cases); i++) {
         struct scene scene;
         struct job_state_miss miss;
         scene_make(&scene);
@@ -615,7 +615,7 @@ static void test_new_zone_rules_neither_repeat_nor_lose_a_local_time(void **stat
         int ahead_h;
         int today_h; /* UTC hour of today's firing after the update; 0: it has already run */
     } cases[] = {{150, -1, 4}, {150, 1, 2}, {210, -1, 0}, {210, 1, 0}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct scene scene;
         scene_make(&scene);
         scene_begin(&scene);
@@ -641,7 +641,7 @@ static void test_the_default_ttl_ends_at_the_next_firing(void **state)
         uint64_t estimate_ms;
         uint64_t wanted_ms;
     } cases[] = {{3, 0, 60000}, {300, 0, 300000}, {300, 600000, 630000}, {3, 5000, 35000}, {DAY_S, 0, 4 * 3600000}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct scene scene;
         scene_make(&scene);
         scene.job.timetable = (struct timetable){.every_s = cases[i].every_s};
@@ -758,7 +758,7 @@ static void scene_begin_with_backlog(struct scene *scene)
     for (int day = 0; day < 2; day++) {
         pass(scene, day == 0 ? 3 * HOUR_S : DAY_S, 0);
         expect(scene, "start", 24 * day + 3);
-        if (scene->firing == NULL) {
+        if (scene->firing == nullptr) {
             fail();
             abort(); /* the static analyzer does not know that fail() never returns */
         }
@@ -771,7 +771,7 @@ static void test_a_firing_whose_parent_failed_holds_up_no_other(void **state)
     (void)state;
     struct scene scene;
     scene_begin_with_backlog(&scene);
-    for (struct pending *pending = scene.job_state.pendings; pending != NULL; pending = pending->next) {
+    for (struct pending *pending = scene.job_state.pendings; pending != nullptr; pending = pending->next) {
         outcome_of_result(&(struct baton_result){.status = BATON_REFUSED, .code = "frozen", .blocked_by = "dependency"},
                           &pending->refusal);
         pending->was_refused = true;
@@ -830,5 +830,5 @@ int main(void)
         cmocka_unit_test(test_a_trigger_keeps_an_edited_line_only_until_its_next_instant),
         cmocka_unit_test(test_jitter_leaves_time_to_start),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -103,10 +103,10 @@ static struct config *load(const struct shape *shape, int jobs, double *took_s)
 static void test_the_documented_number_of_jobs_loads_in_little_memory(void **state)
 {
     (void)state;
-    for (size_t i = 0; i < sizeof shapes / sizeof shapes[0]; i++) {
+    for (size_t i = 0; i < _Countof(shapes); i++) {
         double took_s;
         struct config *config = load(&shapes[i], CONFIG_JOBS_MAX, &took_s);
-        if (config == NULL) {
+        if (config == nullptr) {
             fail_msg("%s: %s", shapes[i].name, why);
             return;
         }
@@ -152,13 +152,13 @@ static void test_time_grows_with_the_file(void **state)
 {
     (void)state;
     enum { FACTOR = 20, RATIO_MAX = 3 * FACTOR, ROUNDS = 5 };
-    for (size_t i = 0; i < sizeof shapes / sizeof shapes[0]; i++) {
+    for (size_t i = 0; i < _Countof(shapes); i++) {
         double small_s = 0;
         double large_s = 1;
         for (int round = 0; round < ROUNDS && large_s > RATIO_MAX * small_s; round++) {
             struct config *small = load(&shapes[i], CONFIG_JOBS_MAX / FACTOR, &small_s);
             struct config *large = load(&shapes[i], CONFIG_JOBS_MAX, &large_s);
-            assert_true(small != NULL && large != NULL);
+            assert_true(small != nullptr && large != nullptr);
             config_close(small);
             config_close(large);
         }
@@ -179,5 +179,5 @@ int main(void)
         cmocka_unit_test(test_too_many_values_are_refused_before_they_are_stored),
         cmocka_unit_test(test_time_grows_with_the_file),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -57,5 +57,5 @@ int main(void)
         cmocka_unit_test(test_a_failed_heartbeat_is_retried_within_seconds),
         cmocka_unit_test(test_only_heartbeats_let_a_stream_wait_for_minutes),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

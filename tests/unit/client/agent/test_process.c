@@ -38,7 +38,7 @@ static void *wait_after_the_loop(void *context)
     (void)pthread_barrier_wait(&worker->barrier);
     (void)pthread_barrier_wait(&worker->barrier); /* the loop reaps between the two barriers */
     (void)waitpid(worker->child, &worker->status, 0);
-    return NULL;
+    return nullptr;
 }
 
 static void test_another_thread_gets_the_status_of_its_child(void **state)
@@ -46,15 +46,15 @@ static void test_another_thread_gets_the_status_of_its_child(void **state)
     (void)state;
     struct worker worker = {.status = -1};
     pthread_t thread;
-    assert_int_equal(pthread_barrier_init(&worker.barrier, NULL, 2), 0);
-    assert_int_equal(pthread_create(&thread, NULL, wait_after_the_loop, &worker), 0);
+    assert_int_equal(pthread_barrier_init(&worker.barrier, nullptr, 2), 0);
+    assert_int_equal(pthread_create(&thread, nullptr, wait_after_the_loop, &worker), 0);
     (void)pthread_barrier_wait(&worker.barrier);
     const pid_t own = make_zombie();
     int status = -1;
     const pid_t first = process_reap(&status);
     const pid_t second = process_reap(&(int){0});
     (void)pthread_barrier_wait(&worker.barrier);
-    assert_int_equal(pthread_join(thread, NULL), 0);
+    assert_int_equal(pthread_join(thread, nullptr), 0);
     assert_int_equal(pthread_barrier_destroy(&worker.barrier), 0);
 
     assert_int_equal(worker.status, W_EXITCODE(EXIT_CODE, 0));
@@ -66,7 +66,7 @@ static void test_another_thread_gets_the_status_of_its_child(void **state)
 static void *abandon_child(void *child)
 {
     *(pid_t *)child = make_zombie();
-    return NULL;
+    return nullptr;
 }
 
 /* A task abandons its child if an environment file is on a mount that hangs. */
@@ -75,8 +75,8 @@ static void test_the_loop_reaps_the_child_of_a_thread_that_has_ended(void **stat
     (void)state;
     pid_t child = -1;
     pthread_t thread;
-    assert_int_equal(pthread_create(&thread, NULL, abandon_child, &child), 0);
-    assert_int_equal(pthread_join(thread, NULL), 0);
+    assert_int_equal(pthread_create(&thread, nullptr, abandon_child, &child), 0);
+    assert_int_equal(pthread_join(thread, nullptr), 0);
     assert_true(child > 0);
     /* The kernel hands the child over shortly after pthread_join has returned. */
     pid_t reaped = process_reap(&(int){0});
@@ -93,5 +93,5 @@ int main(void)
         cmocka_unit_test(test_another_thread_gets_the_status_of_its_child),
         cmocka_unit_test(test_the_loop_reaps_the_child_of_a_thread_that_has_ended),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

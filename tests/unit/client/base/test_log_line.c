@@ -17,7 +17,7 @@ static void expect(bool is_json, const char *ending)
     log_line_begin(&line, is_json, "info");
     assert_int_equal(log_line_add_bytes(&line, "msg", bytes, sizeof bytes - 1, 0), sizeof bytes - 1);
     log_line_add(&line, "plain", "ä\\b");
-    log_line_add(&line, "absent", NULL);
+    log_line_add(&line, "absent", nullptr);
     log_line_add(&line, "empty", "");
     log_line_add_literal(&line, "count", "3");
     log_line_end(&line);
@@ -48,7 +48,7 @@ static void a_record_that_is_cut_anywhere_is_valid_json(void **state)
         log_line_add_literal(&line, "count", "12345");
         log_line_end(&line);
         assert_true(line.len <= PIPE_BUF);
-        json_t *record = json_loadb(line.text, line.len, 0, NULL);
+        json_t *record = json_loadb(line.text, line.len, 0, nullptr);
         assert_true(json_is_string(json_object_get(record, "msg")));
         json_decref(record);
     }
@@ -60,5 +60,5 @@ int main(void)
         cmocka_unit_test(values_are_escaped),
         cmocka_unit_test(a_record_that_is_cut_anywhere_is_valid_json),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

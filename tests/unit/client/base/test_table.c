@@ -16,7 +16,7 @@ static const struct table_column columns[] = {
 /* Prints `n` cells as rows of four with the settings in `output`, and compares the text with `wanted`. */
 static void expect(struct output output, const char *const *cells, int n, const char *wanted)
 {
-    char *text = NULL;
+    char *text = nullptr;
     size_t len = 0;
     output.file = open_memstream(&text, &len);
     struct table *table = table_open(&output, columns, 4);
@@ -29,7 +29,7 @@ static void expect(struct output output, const char *const *cells, int n, const 
     free(text);
 }
 
-static const char *const rows[] = {"nightly", "7", "a\tb", NULL, "für euch", "12345", "", "-"};
+static const char *const rows[] = {"nightly", "7", "a\tb", nullptr, "für euch", "12345", "", "-"};
 
 static void a_pipe_gets_tabs_and_no_titles(void **state)
 {
@@ -93,5 +93,5 @@ int main(void)
         cmocka_unit_test(columns_that_cannot_fit_are_folded),
         cmocka_unit_test(colour_surrounds_the_text_only),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

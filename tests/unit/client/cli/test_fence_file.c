@@ -75,7 +75,7 @@ static void a_damaged_file_decides_nothing(void **state)
         "9007199254740992\n",
         "99999999999999999999999999999999999\n",
     };
-    for (size_t i = 0; i < sizeof damaged / sizeof damaged[0]; i++) {
+    for (size_t i = 0; i < _Countof(damaged); i++) {
         content_set(damaged[i]);
         assert_int_equal(check(100), FENCE_TROUBLE);
         assert_non_null(strstr(why, "is damaged"));
@@ -141,11 +141,11 @@ int main(void)
         cmocka_unit_test(a_path_that_is_not_a_file_is_reported),
         cmocka_unit_test(another_process_is_waited_for_but_not_for_ever),
     };
-    if (mkdtemp(directory) == NULL) {
+    if (mkdtemp(directory) == nullptr) {
         return 1;
     }
     (void)snprintf(path, sizeof path, "%s/fence", directory);
-    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    int failed = cmocka_run_group_tests(tests, nullptr, nullptr);
     (void)unlink(path);
     return rmdir(directory) != 0 || failed; /* nothing else is left behind */
 }

@@ -30,16 +30,16 @@ static int parse(struct values *values, const char *line, bool command_follows)
     static char *argv[32];
     int argc = 0;
     (void)snprintf(copy, sizeof copy, "%s", line);
-    for (char *word = strtok(copy, " "); word != NULL; word = strtok(NULL, " ")) {
+    for (char *word = strtok(copy, " "); word != nullptr; word = strtok(nullptr, " ")) {
         argv[argc++] = strcmp(word, "_") == 0 ? word + 1 : word;
     }
-    argv[argc] = NULL;
+    argv[argc] = nullptr;
     *values = (struct values){.ms = OPTION_ABSENT, .number = OPTION_ABSENT};
     const struct option_entry options[] = {
         {"text", 't', "TEXT", "a text", .text = &values->text, .variable = "BATON_TEST_TEXT"},
         {"for", 'f', "DUR", "a duration", .duration_ms = &values->ms, .variable = "BATON_TEST_FOR"},
         {"number", 'n', "N", "a number", .number = &values->number},
-        {"flag", 'x', NULL, "a flag", .flag = &values->flag, .variable = "BATON_TEST_FLAG"},
+        {"flag", 'x', nullptr, "a flag", .flag = &values->flag, .variable = "BATON_TEST_FLAG"},
         {0},
     };
     const struct usage usage = {.name = "test",
@@ -79,7 +79,7 @@ static void every_option_syntax_is_accepted(void **state)
         "test one --for 90s --text yes --number 5 --flag -- two",
         "test -f 1s -f 90s -t no --text yes -xn 5 one two",
     };
-    for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
+    for (size_t i = 0; i < _Countof(lines); i++) {
         struct values values;
         assert_int_equal(parse(&values, lines[i], false), OPTIONS_GO_ON);
         assert_string_equal(values.text, "yes");
@@ -117,7 +117,7 @@ static void what_is_wrong_is_a_usage_error(void **state)
         "test a --=1",
         "test -- a b c",
     };
-    for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
+    for (size_t i = 0; i < _Countof(lines); i++) {
         struct values values;
         if (parse_silently(&values, lines[i]) != EXIT_USAGE) {
             fail_msg("not refused: %s", lines[i]);
@@ -158,7 +158,7 @@ static void a_command_is_left_alone(void **state)
 {
     (void)state;
     static const char *const lines[] = {"test -x a -- job --for 1s -q", "test a -x job --for 1s -q"};
-    for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
+    for (size_t i = 0; i < _Countof(lines); i++) {
         struct values values;
         assert_int_equal(parse(&values, lines[i], true), OPTIONS_GO_ON);
         assert_int_equal(values.ms, OPTION_ABSENT);
@@ -183,12 +183,12 @@ static void common_options_may_come_first(void **state)
                  {"baton list", 1},
                  {"baton --endpoint", 2},
                  {"baton --version", 1}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char copy[80];
-        char *argv[16] = {NULL};
+        char *argv[16] = {nullptr};
         int argc = 0;
         (void)snprintf(copy, sizeof copy, "%s", cases[i].line);
-        for (char *word = strtok(copy, " "); word != NULL; word = strtok(NULL, " ")) {
+        for (char *word = strtok(copy, " "); word != nullptr; word = strtok(nullptr, " ")) {
             argv[argc++] = word;
         }
         assert_int_equal(options_skip_common(argc, argv), cases[i].at);
@@ -199,15 +199,15 @@ static void typing_errors_are_recognised(void **state)
 {
     (void)state;
     static const char *const names[] = {"list", "release",  "renew",    "revoke", "run",
-                                        "runs", "schedule", "unfreeze", NULL};
+                                        "runs", "schedule", "unfreeze", nullptr};
     static const struct {
         const char *text;
         const char *meant;
     } cases[] = {{"lst", "list"},        {"ls", "list"},          {"schedulle", "schedule"}, {"sched", "schedule"},
-                 {"releaze", "release"}, {"unfreze", "unfreeze"}, {"xyzzy", NULL},           {"runq", "run"}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+                 {"releaze", "release"}, {"unfreze", "unfreeze"}, {"xyzzy", nullptr},           {"runq", "run"}};
+    for (size_t i = 0; i < _Countof(cases); i++) {
         const char *nearest = options_nearest(cases[i].text, names);
-        if (cases[i].meant == NULL) {
+        if (cases[i].meant == nullptr) {
             assert_null(nearest);
         } else {
             assert_non_null(nearest);
@@ -223,5 +223,5 @@ int main(void)
         cmocka_unit_test(options_win_over_variables),      cmocka_unit_test(a_command_is_left_alone),
         cmocka_unit_test(common_options_may_come_first),   cmocka_unit_test(typing_errors_are_recognised),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -31,5 +31,5 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(only_a_terminal_gets_paused_for_frozen),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -28,10 +28,10 @@ static char *read_request(int connection)
 {
     char *text = calloc(1, 65536);
     size_t len = 0;
-    while (text != NULL && len < 65535) {
+    while (text != nullptr && len < 65535) {
         const char *end = strstr(text, "\r\n\r\n");
         const char *length = strcasestr(text, "\r\nContent-Length:");
-        if (end != NULL && len >= (size_t)(end + 4 - text) + (length != NULL ? strtoul(length + 17, NULL, 10) : 0)) {
+        if (end != nullptr && len >= (size_t)(end + 4 - text) + (length != nullptr ? strtoul(length + 17, nullptr, 10) : 0)) {
             return text;
         }
         ssize_t got = recv(connection, text + len, 65535 - len, 0);
@@ -41,13 +41,13 @@ static char *read_request(int connection)
         len += (size_t)got;
     }
     free(text);
-    return NULL;
+    return nullptr;
 }
 
 static void serve(struct server *server, int connection)
 {
     char *request = read_request(connection);
-    if (request == NULL) {
+    if (request == nullptr) {
         return;
     }
     (void)pthread_mutex_lock(&server->mutex);
@@ -67,13 +67,13 @@ static void *run(void *argument)
     struct server *server = argument;
     struct pollfd fds[] = {{.fd = server->listener, .events = POLLIN}, {.fd = server->stop[0], .events = POLLIN}};
     while (poll(fds, 2, -1) > 0 && fds[1].revents == 0) {
-        int connection = accept4(server->listener, NULL, NULL, SOCK_CLOEXEC);
+        int connection = accept4(server->listener, nullptr, nullptr, SOCK_CLOEXEC);
         if (connection >= 0) {
             serve(server, connection);
             (void)close(connection);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct server *server_open(server_answer *answer, void *context)
@@ -81,19 +81,19 @@ struct server *server_open(server_answer *answer, void *context)
     struct server *server = calloc(1, sizeof *server);
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
     socklen_t size = sizeof address;
-    if (server == NULL || pipe(server->stop) != 0) {
+    if (server == nullptr || pipe(server->stop) != 0) {
         abort();
     }
     server->answer = answer;
     server->context = context;
-    (void)pthread_mutex_init(&server->mutex, NULL);
+    (void)pthread_mutex_init(&server->mutex, nullptr);
     server->listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     if (bind(server->listener, (struct sockaddr *)&address, size) != 0 || listen(server->listener, 16) != 0 ||
         getsockname(server->listener, (struct sockaddr *)&address, &size) != 0) {
         abort();
     }
     (void)snprintf(server->url, sizeof server->url, "http://127.0.0.1:%d", ntohs(address.sin_port));
-    if (pthread_create(&server->thread, NULL, run, server) != 0) {
+    if (pthread_create(&server->thread, nullptr, run, server) != 0) {
         abort();
     }
     return server;
@@ -102,7 +102,7 @@ struct server *server_open(server_answer *answer, void *context)
 void server_close(struct server *server)
 {
     (void)!write(server->stop[1], "", 1);
-    (void)pthread_join(server->thread, NULL);
+    (void)pthread_join(server->thread, nullptr);
     for (size_t i = 0; i < server->n; i++) {
         free(server->requests[i]);
     }
@@ -139,7 +139,7 @@ size_t server_count(struct server *server)
 const char *server_request(struct server *server, size_t n)
 {
     (void)pthread_mutex_lock(&server->mutex);
-    const char *request = n < server->n ? server->requests[n] : NULL;
+    const char *request = n < server->n ? server->requests[n] : nullptr;
     (void)pthread_mutex_unlock(&server->mutex);
     return request;
 }
@@ -172,8 +172,8 @@ const char *header_of(const char *request, const char *name, char *value, size_t
 {
     char line[128];
     (void)snprintf(line, sizeof line, "\r\n%s: ", name);
-    const char *found = request != NULL ? strcasestr(request, line) : NULL;
-    const char *begin = found != NULL ? found + strlen(line) : "\r";
+    const char *found = request != nullptr ? strcasestr(request, line) : nullptr;
+    const char *begin = found != nullptr ? found + strlen(line) : "\r";
     (void)snprintf(value, size, "%.*s", (int)strcspn(begin, "\r"), begin);
     return value;
 }

@@ -44,7 +44,7 @@ static void answer_scene(struct server *server, int connection, size_t n)
 {
     const struct scene *scene = server_context(server);
     (void)n;
-    server_reply(connection, scene->status, scene->more != NULL ? scene->more : "", scene->body);
+    server_reply(connection, scene->status, scene->more != nullptr ? scene->more : "", scene->body);
 }
 
 static void scene_open(struct scene *scene, server_answer *answer, uint64_t timeout_ms)
@@ -55,7 +55,7 @@ static void scene_open(struct scene *scene, server_answer *answer, uint64_t time
                                     .timeout_ms = timeout_ms,
                                     .log = on_log,
                                     .log_context = scene};
-    assert_int_equal(baton_open(&options, &scene->client, NULL), BATON_OK);
+    assert_int_equal(baton_open(&options, &scene->client, nullptr), BATON_OK);
 }
 
 static enum baton_status scene_acquire(struct scene *scene)
@@ -91,7 +91,7 @@ static void test_only_a_response_with_the_requested_lock_is_a_grant(void **state
         {201, "{\"schedule_id\":[\"s\"],\"holder\":{},\"token\":7,\"ttl_ms\":60000,\"remaining_ms\":60000}"},
         {201, "{}"},
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         struct scene scene = {.status = wrong[i].status, .body = wrong[i].body};
         scene_open(&scene, answer_scene, 300);
         assert_int_equal(scene_acquire(&scene), BATON_UNAVAILABLE);
@@ -120,7 +120,7 @@ static void test_foreign_responses_are_rejected(void **state)
         {500, "{\"code\":\"internal\"}"},
         {502, "bad gateway"},
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         struct scene scene = {.status = wrong[i].status, .body = wrong[i].body};
         scene_open(&scene, answer_scene, 1000);
         assert_int_equal(scene_acquire(&scene), BATON_UNAVAILABLE);
@@ -144,7 +144,7 @@ static void test_facts_come_from_fields(void **state)
         {400, "{\"code\":\"invalid_field\",\"field\":\"ttl_ms\"}", RESULT_BAD_TTL},
         {400, "{\"code\":\"invalid_field\",\"field\":\"holder\",\"detail\":\"ttl_ms\"}", 0},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct scene scene = {.status = rows[i].status, .body = rows[i].body};
         scene_open(&scene, answer_scene, 1000);
         assert_int_not_equal(scene_acquire(&scene), BATON_OK);
@@ -175,7 +175,7 @@ static void test_refusals_are_told_apart(void **state)
          BATON_REFUSED, "", "3 schedule s cannot run: At least 30000 ms.\n"},
         {507, "{\"code\":\"capacity\",\"remaining_ms\":5}", BATON_REFUSED, "", "3 schedule s cannot run: capacity\n"},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct scene scene = {.status = rows[i].status, .body = rows[i].body};
         scene_open(&scene, answer_scene, 2000);
         assert_int_equal(scene_acquire(&scene), rows[i].wanted);
@@ -216,7 +216,7 @@ static void answer_slowly(struct server *server, int connection, size_t n)
     bool goes_on = server_say(connection, "HTTP/1.1 201 Created\r\nContent-Length: 100000\r\n\r\n");
     while (goes_on) {
         struct timespec pause = {.tv_nsec = 5000000};
-        (void)nanosleep(&pause, NULL); /* the test needs a slow response */
+        (void)nanosleep(&pause, nullptr); /* the test needs a slow response */
         goes_on = server_say(connection, " ");
     }
 }
@@ -232,7 +232,7 @@ static void test_bounds_hold(void **state)
 {
     (void)state;
     static server_answer *const answers[] = {answer_endless_body, answer_endless_head, answer_slowly, answer_garbage};
-    for (size_t i = 0; i < sizeof answers / sizeof answers[0]; i++) {
+    for (size_t i = 0; i < _Countof(answers); i++) {
         struct scene scene = {0};
         scene_open(&scene, answers[i], 500);
         uint64_t begin_ns = deadline_now_ns();
@@ -256,7 +256,7 @@ int getaddrinfo(const char *node, const char *service, const struct addrinfo *hi
     (void)node;
     (void)service;
     (void)hints;
-    *found = NULL;
+    *found = nullptr;
     atomic_fetch_add(&resolving, 1);
     (void)!read(resolver[0], &byte, 1);
     atomic_fetch_sub(&resolving, 1);
@@ -267,17 +267,17 @@ static void test_a_silent_name_server_is_not_waited_for(void **state)
 {
     (void)state;
     struct baton_options options = {.endpoints = "http://silent.example:1", .holder = "a", .timeout_ms = 300};
-    struct baton *client = NULL;
+    struct baton *client = nullptr;
     struct baton_result result;
     assert_int_equal(pipe(resolver), 0);
-    assert_int_equal(baton_open(&options, &client, NULL), BATON_OK);
-    assert_int_equal(baton_show(client, "s", NULL, NULL, &result), BATON_UNAVAILABLE);
+    assert_int_equal(baton_open(&options, &client, nullptr), BATON_OK);
+    assert_int_equal(baton_show(client, "s", nullptr, nullptr, &result), BATON_UNAVAILABLE);
     /* The call has returned although the lookup is still blocked. */
     assert_true(atomic_load(&resolving) > 0);
     baton_close(client);
     (void)close(resolver[1]);
     for (int i = 0; i < 1000 && atomic_load(&resolving) > 0; i++) {
-        (void)poll(NULL, 0, 10);
+        (void)poll(nullptr, 0, 10);
     }
     assert_int_equal(atomic_load(&resolving), 0);
     (void)close(resolver[0]);
@@ -293,16 +293,16 @@ static void test_lists_are_checked(void **state)
         "{\"locks\":[{\"schedule_id\":\"s\",\"holder\":\"a\\u0007\",\"token\":7}]}",
         "{\"locks\":[],\"next\":\"a b\"}",
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         struct scene scene = {.status = 200, .body = wrong[i]};
         scene_open(&scene, answer_scene, 300);
-        assert_int_equal(baton_list(scene.client, NULL, NULL, NULL, &scene.result), BATON_UNAVAILABLE);
+        assert_int_equal(baton_list(scene.client, nullptr, nullptr, nullptr, &scene.result), BATON_UNAVAILABLE);
         scene_close(&scene);
     }
     /* The server returns the same page and cursor for ever. */
     struct scene scene = {.status = 200, .body = "{\"locks\":[],\"next\":\"s\"}"};
     scene_open(&scene, answer_scene, 300);
-    assert_int_equal(baton_list(scene.client, "s", NULL, NULL, &scene.result), BATON_UNAVAILABLE);
+    assert_int_equal(baton_list(scene.client, "s", nullptr, nullptr, &scene.result), BATON_UNAVAILABLE);
     assert_int_equal(server_count(scene.server), 2);
     scene_close(&scene);
 }
@@ -318,5 +318,5 @@ int main(void)
         cmocka_unit_test(test_lists_are_checked),
         cmocka_unit_test(test_a_silent_name_server_is_not_waited_for),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -36,7 +36,7 @@ struct reply {
 static void answer_in_turn(struct server *server, int connection, size_t n)
 {
     const struct reply *reply = server_context(server);
-    while (n > 0 && reply[1].body != NULL) {
+    while (n > 0 && reply[1].body != nullptr) {
         reply++;
         n--;
     }
@@ -48,17 +48,17 @@ static void answer_in_turn(struct server *server, int connection, size_t n)
 static struct baton *open_at(const char *first, const char *second, const char *token_file)
 {
     char endpoints[256];
-    (void)snprintf(endpoints, sizeof endpoints, "%s%s%s", first, second != NULL ? "," : "",
-                   second != NULL ? second : "");
+    (void)snprintf(endpoints, sizeof endpoints, "%s%s%s", first, second != nullptr ? "," : "",
+                   second != nullptr ? second : "");
     struct baton_options options = {.endpoints = endpoints, .holder = "a", .token_file = token_file};
-    struct baton *client = NULL;
-    assert_int_equal(baton_open(&options, &client, NULL), BATON_OK);
+    struct baton *client = nullptr;
+    assert_int_equal(baton_open(&options, &client, nullptr), BATON_OK);
     return client;
 }
 
 static struct baton_lock *acquire(struct baton *client)
 {
-    struct baton_lock *lock = NULL;
+    struct baton_lock *lock = nullptr;
     struct baton_result result;
     struct baton_request request = {.schedule = "s", .ttl_ms = 60000};
     if (baton_acquire(client, &request, &lock, &result) != BATON_OK) {
@@ -85,10 +85,10 @@ static void test_what_may_have_taken_effect_is_repeated_with_its_key(void **stat
                                           {502, "", "bad gateway"},
                                           {200, "", "nonsense"},
                                           {0, "", ""}};
-    for (size_t i = 0; i < sizeof firsts / sizeof firsts[0]; i++) {
+    for (size_t i = 0; i < _Countof(firsts); i++) {
         struct reply replies[] = {firsts[i], {201, "", LOCK}, {0}};
         struct server *server = server_open(answer_in_turn, replies);
-        struct baton *client = open_at(server_url(server), NULL, NULL);
+        struct baton *client = open_at(server_url(server), nullptr, nullptr);
         (void)acquire(client);
         assert_int_equal(server_count(server), 2);
         assert_same_key(server, 0, 1, true);
@@ -102,7 +102,7 @@ static void test_retry_after_is_waited_out(void **state)
     (void)state;
     struct reply replies[] = {{503, "Retry-After: 1\r\n", PROBLEM("overloaded")}, {201, "", LOCK}, {0}};
     struct server *server = server_open(answer_in_turn, replies);
-    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct baton *client = open_at(server_url(server), nullptr, nullptr);
     uint64_t begin_ns = deadline_now_ns();
     (void)acquire(client);
     assert_true(deadline_now_ns() - begin_ns >= 1000000000u);
@@ -111,8 +111,8 @@ static void test_retry_after_is_waited_out(void **state)
     /* Retry-After exceeds the client's timeout, so the client doesn't wait. */
     struct reply never[] = {{503, "Retry-After: 999\r\n", PROBLEM("overloaded")}, {0}};
     server = server_open(answer_in_turn, never);
-    client = open_at(server_url(server), NULL, NULL);
-    struct baton_lock *lock = NULL;
+    client = open_at(server_url(server), nullptr, nullptr);
+    struct baton_lock *lock = nullptr;
     struct baton_result result;
     assert_int_equal(baton_acquire(client, &(struct baton_request){.schedule = "s", .ttl_ms = 60000}, &lock, &result),
                      BATON_UNAVAILABLE);
@@ -129,10 +129,10 @@ static void test_the_errors_of_endpoints_are_joined_without_full_stops(void **st
     struct reply replies[] = {{503, "", "{\"code\":\"no_leader\",\"detail\":\"No leader.\"}"}, {0}};
     struct server *first = server_open(answer_in_turn, replies);
     struct server *second = server_open(answer_in_turn, replies);
-    struct baton *client = open_at(server_url(first), server_url(second), NULL);
+    struct baton *client = open_at(server_url(first), server_url(second), nullptr);
     struct baton_result result;
     struct baton_call call = {.method = "GET", .path = "/status", .timeout_ms = 2000, .may_repeat = true};
-    assert_int_equal(baton_call(client, &call, NULL, &result), BATON_UNAVAILABLE);
+    assert_int_equal(baton_call(client, &call, nullptr, &result), BATON_UNAVAILABLE);
     assert_non_null(strstr(result.text, "No leader; http"));
     baton_close(client);
     server_close(first);
@@ -152,11 +152,11 @@ static void refuse_then_stay_silent(struct server *server, int connection, size_
 static void test_silence_does_not_hide_the_refusal_before_it(void **state)
 {
     (void)state;
-    struct server *server = server_open(refuse_then_stay_silent, NULL);
-    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct server *server = server_open(refuse_then_stay_silent, nullptr);
+    struct baton *client = open_at(server_url(server), nullptr, nullptr);
     struct baton_result result;
     struct baton_call call = {.method = "GET", .path = "/status", .timeout_ms = 2000, .may_repeat = true};
-    assert_int_equal(baton_call(client, &call, NULL, &result), BATON_UNAVAILABLE);
+    assert_int_equal(baton_call(client, &call, nullptr, &result), BATON_UNAVAILABLE);
     assert_non_null(strstr(result.text, "no response in time; it last responded: because"));
     baton_close(client);
     server_close(server);
@@ -172,10 +172,10 @@ static size_t count_reports(const char *retry_after)
 {
     struct reply replies[] = {{201, "", LOCK}, {429, retry_after, ""}, {0}};
     struct server *server = server_open(answer_in_turn, replies);
-    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct baton *client = open_at(server_url(server), nullptr, nullptr);
     int rounds = 0;
     const struct baton_ending ending = {.gives_up = is_third_time, .context = &rounds};
-    assert_int_equal(baton_report(acquire(client), &ending, NULL), BATON_UNAVAILABLE);
+    assert_int_equal(baton_report(acquire(client), &ending, nullptr), BATON_UNAVAILABLE);
     size_t reports = (size_t)server_count(server) - 1;
     baton_close(client);
     server_close(server);
@@ -195,10 +195,10 @@ static void test_what_may_not_be_repeated_is_sent_once(void **state)
     struct reply replies[] = {
         {503, "", PROBLEM("no_leader")}, {504, "", PROBLEM("outcome_unknown")}, {200, "", "{}"}, {0}};
     struct server *server = server_open(answer_in_turn, replies);
-    struct baton *client = open_at(DEAD, server_url(server), NULL);
+    struct baton *client = open_at(DEAD, server_url(server), nullptr);
     struct baton_call call = {.method = "POST", .path = "/locks/s/revoke"};
     struct baton_result result;
-    assert_int_equal(baton_call(client, &call, NULL, &result), BATON_UNAVAILABLE);
+    assert_int_equal(baton_call(client, &call, nullptr, &result), BATON_UNAVAILABLE);
     assert_string_equal(result.code, "outcome_unknown");
     /* The call is retried after the 503, which changed nothing, but not after the 504. */
     assert_int_equal(server_count(server), 2);
@@ -214,10 +214,10 @@ static void test_it_stays_with_the_endpoint_that_answers(void **state)
     struct reply right[] = {{201, "", LOCK}, {200, "", LOCK}, {0}};
     struct server *bad = server_open(answer_in_turn, silent);
     struct server *good = server_open(answer_in_turn, right);
-    struct baton *client = open_at(server_url(bad), server_url(good), NULL);
+    struct baton *client = open_at(server_url(bad), server_url(good), nullptr);
     struct baton_lock *lock = acquire(client);
-    assert_int_equal(baton_renew(lock, 0, NULL), BATON_OK);
-    assert_int_equal(baton_renew(lock, 0, NULL), BATON_OK);
+    assert_int_equal(baton_renew(lock, 0, nullptr), BATON_OK);
+    assert_int_equal(baton_renew(lock, 0, nullptr), BATON_OK);
     assert_int_equal(server_count(bad), 1);
     assert_int_equal(server_count(good), 3);
     baton_close(client);
@@ -236,8 +236,8 @@ static void test_the_leader_is_followed_only_to_an_endpoint(void **state)
     for (int is_known = 0; is_known < 2; is_known++) {
         struct server *follower = server_open(answer_in_turn, follower_says);
         size_t before = server_count(leader);
-        struct baton *client = open_at(server_url(follower), is_known ? server_url(leader) : NULL, NULL);
-        assert_int_equal(baton_renew(acquire(client), 0, NULL), BATON_OK);
+        struct baton *client = open_at(server_url(follower), is_known ? server_url(leader) : nullptr, nullptr);
+        assert_int_equal(baton_renew(acquire(client), 0, nullptr), BATON_OK);
         assert_int_equal(server_count(follower), is_known ? 1 : 2);
         assert_int_equal(server_count(leader) - before, is_known);
         baton_close(client);
@@ -256,10 +256,10 @@ static void test_redirects_are_not_followed(void **state)
     struct reply away[] = {{307, location, ""}, {0}};
     struct server *server = server_open(answer_in_turn, away);
     struct baton_options options = {.endpoints = server_url(server), .holder = "a"};
-    struct baton *client = NULL;
-    struct baton_lock *lock = NULL;
-    assert_int_equal(baton_open(&options, &client, NULL), BATON_OK);
-    assert_int_equal(baton_acquire(client, &(struct baton_request){.schedule = "s", .ttl_ms = 60000}, &lock, NULL),
+    struct baton *client = nullptr;
+    struct baton_lock *lock = nullptr;
+    assert_int_equal(baton_open(&options, &client, nullptr), BATON_OK);
+    assert_int_equal(baton_acquire(client, &(struct baton_request){.schedule = "s", .ttl_ms = 60000}, &lock, nullptr),
                      BATON_UNAVAILABLE);
     assert_int_equal(server_count(other), 0);
     baton_close(client);
@@ -275,7 +275,7 @@ static void test_a_grant_that_ended_unseen(void **state)
                               {201, "", LOCK},
                               {0}};
     struct server *server = server_open(answer_in_turn, replies);
-    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct baton *client = open_at(server_url(server), nullptr, nullptr);
     (void)acquire(client); /* no job ran under the ended grant, so the client acquires again */
     assert_same_key(server, 0, 1, true);
     assert_same_key(server, 1, 2, false);
@@ -284,8 +284,8 @@ static void test_a_grant_that_ended_unseen(void **state)
     /* An operator revoked the grant, so the client must not acquire again. */
     replies[1].body = "{\"code\":\"grant_ended\",\"run\":{\"outcome\":\"revoked\"}}";
     server = server_open(answer_in_turn, replies);
-    client = open_at(server_url(server), NULL, NULL);
-    struct baton_lock *lock = NULL;
+    client = open_at(server_url(server), nullptr, nullptr);
+    struct baton_lock *lock = nullptr;
     struct baton_result result;
     assert_int_equal(baton_acquire(client, &(struct baton_request){.schedule = "s", .ttl_ms = 60000}, &lock, &result),
                      BATON_REFUSED);
@@ -300,13 +300,13 @@ static void test_a_lost_renewal_may_have_shortened_the_lock(void **state)
     (void)state;
     struct reply replies[] = {{201, "", LOCK}, {504, "Retry-After: 999\r\n", PROBLEM("outcome_unknown")}, {0}};
     struct server *server = server_open(answer_in_turn, replies);
-    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct baton *client = open_at(server_url(server), nullptr, nullptr);
     struct baton_lock *lock = acquire(client);
     uint64_t before_ns = baton_lock_deadline_ns(lock);
     /* A failed renewal with a longer TTL leaves the deadline unchanged. */
-    assert_int_equal(baton_renew(lock, 90000, NULL), BATON_UNAVAILABLE);
+    assert_int_equal(baton_renew(lock, 90000, nullptr), BATON_UNAVAILABLE);
     assert_int_equal(baton_lock_deadline_ns(lock), before_ns);
-    assert_int_equal(baton_renew(lock, 30000, NULL), BATON_UNAVAILABLE);
+    assert_int_equal(baton_renew(lock, 30000, nullptr), BATON_UNAVAILABLE);
     assert_true(baton_lock_left_ms(lock) < 30000);
     baton_close(client);
     server_close(server);
@@ -323,12 +323,12 @@ static void test_a_lost_lock_has_no_time_left_unless_it_is_still_reserved(void *
                  {"{\"code\":\"lock_lost\",\"run\":{\"outcome\":\"revoked\"}}", 0, 0},
                  {"{\"code\":\"lock_lost\",\"holder\":\"a\",\"run\":{\"outcome\":\"expired\"}}", 0, 0},
                  {"{\"code\":\"lock_lost\",\"holder\":\"a\",\"run\":{\"outcome\":\"revoked\"}}", 1, 60000}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct reply replies[] = {{201, "", LOCK}, {409, "", cases[i].problem}, {0}};
         struct server *server = server_open(answer_in_turn, replies);
-        struct baton *client = open_at(server_url(server), NULL, NULL);
+        struct baton *client = open_at(server_url(server), nullptr, nullptr);
         struct baton_lock *lock = acquire(client);
-        assert_int_equal(baton_renew(lock, 0, NULL), BATON_REFUSED);
+        assert_int_equal(baton_renew(lock, 0, nullptr), BATON_REFUSED);
         assert_uint_in_range(baton_lock_left_ms(lock), cases[i].least_ms, cases[i].most_ms);
         baton_close(client);
         server_close(server);
@@ -340,9 +340,9 @@ static void test_after_a_wait_the_lock_is_renewed_first(void **state)
     (void)state;
     struct reply lost[] = {{201, "", LOCK}, {409, "", PROBLEM("lock_lost")}, {200, "", "{}"}, {0}};
     struct server *server = server_open(answer_in_turn, lost);
-    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct baton *client = open_at(server_url(server), nullptr, nullptr);
     struct baton_request request = {.schedule = "s", .ttl_ms = 60000, .wait_ms = 1000};
-    struct baton_lock *lock = NULL;
+    struct baton_lock *lock = nullptr;
     struct baton_result result;
     assert_int_equal(baton_acquire(client, &request, &lock, &result), BATON_REFUSED);
     assert_string_equal(result.code, "lock_lost");
@@ -354,7 +354,7 @@ static void test_after_a_wait_the_lock_is_renewed_first(void **state)
     server_close(server);
     /* With its own idempotency key, the caller may get this same grant again, so the library must not release it. */
     server = server_open(answer_in_turn, lost);
-    client = open_at(server_url(server), NULL, NULL);
+    client = open_at(server_url(server), nullptr, nullptr);
     request.idempotency_key = "mine";
     assert_int_equal(baton_acquire(client, &request, &lock, &result), BATON_REFUSED);
     assert_null(lock);
@@ -367,7 +367,7 @@ static void confirm_slowly(struct server *server, int connection, size_t n)
 {
     (void)server;
     if (n == 1) {
-        (void)poll(NULL, 0, 700);
+        (void)poll(nullptr, 0, 700);
     }
     server_reply(connection, n == 0 ? 201 : 200, "",
                  "{\"schedule_id\":\"s\",\"holder\":\"a\",\"token\":7,\"ttl_ms\":2000,\"remaining_ms\":2000,"
@@ -377,8 +377,8 @@ static void confirm_slowly(struct server *server, int connection, size_t n)
 static void test_a_slow_confirmation_is_repeated_before_the_job_starts(void **state)
 {
     (void)state;
-    struct server *server = server_open(confirm_slowly, NULL);
-    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct server *server = server_open(confirm_slowly, nullptr);
+    struct baton *client = open_at(server_url(server), nullptr, nullptr);
     (void)acquire(client);
     assert_true(server_count(server) >= 3);
     assert_non_null(strstr(server_request(server, 2), "POST /locks/s/renew "));
@@ -391,10 +391,10 @@ static void test_nothing_is_sent_after_the_last_useful_moment(void **state)
     (void)state;
     struct reply replies[] = {{503, "", PROBLEM("no_leader")}, {201, "", LOCK}, {0}};
     struct server *server = server_open(answer_in_turn, replies);
-    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct baton *client = open_at(server_url(server), nullptr, nullptr);
     struct baton_call call = {
         .method = "POST", .path = "/locks/s", .may_repeat = true, .repeat_until_ns = deadline_now_ns()};
-    assert_int_equal(baton_call(client, &call, NULL, NULL), BATON_UNAVAILABLE);
+    assert_int_equal(baton_call(client, &call, nullptr, nullptr), BATON_UNAVAILABLE);
     assert_int_equal(server_count(server), 1);
     baton_close(client);
     server_close(server);
@@ -407,21 +407,21 @@ static void test_the_secret_is_read_at_each_request(void **state)
     int file = mkstemp(path);
     struct reply replies[] = {{201, "", LOCK}, {200, "", LOCK}, {0}};
     struct server *server = server_open(answer_in_turn, replies);
-    struct baton *client = open_at(server_url(server), NULL, path);
+    struct baton *client = open_at(server_url(server), nullptr, path);
     assert_int_equal(write(file, "one\n", 4), 4);
     struct baton_lock *lock = acquire(client);
     assert_int_equal(pwrite(file, "two\n", 4, 0), 4);
-    assert_int_equal(baton_renew(lock, 0, NULL), BATON_OK);
+    assert_int_equal(baton_renew(lock, 0, nullptr), BATON_OK);
     char value[64];
     assert_string_equal(header_of(server_request(server, 0), "Authorization", value, sizeof value), "Bearer one");
     assert_string_equal(header_of(server_request(server, 1), "Authorization", value, sizeof value), "Bearer two");
     assert_int_equal(pwrite(file, "a\nb\n", 4, 0), 4); /* a newline in the secret must not inject a header */
     struct baton_result result;
     struct baton_call call = {.method = "GET", .path = "/", .timeout_ms = 100};
-    assert_int_equal(baton_call(client, &call, NULL, &result), BATON_INVALID);
+    assert_int_equal(baton_call(client, &call, nullptr, &result), BATON_INVALID);
     assert_non_null(strstr(result.text, "one line"));
     call.is_for_held_lock = true;
-    assert_int_equal(baton_call(client, &call, NULL, &result), BATON_UNAVAILABLE);
+    assert_int_equal(baton_call(client, &call, nullptr, &result), BATON_UNAVAILABLE);
     assert_non_null(strstr(result.text, "one line"));
     assert_int_equal(server_count(server), 2);
     (void)close(file);
@@ -436,7 +436,7 @@ static void answer_briefly(struct server *server, int connection, size_t n)
     const char *request = server_request(server, n);
     if (strncmp(request, "POST", 4) == 0) {
         server_reply(connection, 201, "", LOCK);
-    } else if (strstr(request, "/events") != NULL) {
+    } else if (strstr(request, "/events") != nullptr) {
         server_reply(connection, 200, "Baton-Leader: x:1\r\n", ":\n\n");
     } else {
         server_reply(connection, 200, "", "{\"holders\":[" LOCK "]}");
@@ -446,14 +446,14 @@ static void answer_briefly(struct server *server, int connection, size_t n)
 static void test_reconnects_to_a_closing_stream_are_rate_limited(void **state)
 {
     (void)state;
-    struct server *server = server_open(answer_briefly, NULL);
-    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct server *server = server_open(answer_briefly, nullptr);
+    struct baton *client = open_at(server_url(server), nullptr, nullptr);
     struct baton_lock *lock = acquire(client);
-    assert_int_equal(baton_keep(lock, NULL, NULL), BATON_OK);
+    assert_int_equal(baton_keep(lock, nullptr, nullptr), BATON_OK);
     uint64_t begin_ns = deadline_now_ns();
     while (deadline_now_ns() - begin_ns <
            1500000000u) { /* counts requests in a fixed time; a slow machine only sends fewer */
-        (void)poll(NULL, 0, 50);
+        (void)poll(nullptr, 0, 50);
     }
     assert_uint_in_range(server_count(server), 2, 16);
     baton_close(client);
@@ -485,11 +485,11 @@ static void test_a_renewal_in_an_outage_does_not_delay_the_expiry(void **state)
     (void)state;
     atomic_bool is_down = false;
     struct server *server = server_open(answer_until_outage, &is_down);
-    struct baton *client = NULL;
-    struct baton_lock *lock = NULL;
+    struct baton *client = nullptr;
+    struct baton_lock *lock = nullptr;
     const struct baton_options options = {.endpoints = server_url(server), .holder = "a", .timeout_ms = 3600000};
-    assert_int_equal(baton_open(&options, &client, NULL), BATON_OK);
-    assert_int_equal(baton_acquire(client, &(struct baton_request){.schedule = "s", .ttl_ms = 2000}, &lock, NULL),
+    assert_int_equal(baton_open(&options, &client, nullptr), BATON_OK);
+    assert_int_equal(baton_acquire(client, &(struct baton_request){.schedule = "s", .ttl_ms = 2000}, &lock, nullptr),
                      BATON_OK);
     atomic_store(&is_down, true);
     struct pollfd expired = {.fd = eventfd(0, EFD_CLOEXEC), .events = POLLIN};
@@ -521,7 +521,7 @@ static void test_no_proxy_stands_before_loopback(void **state)
     struct server *proxy = server_open(answer_in_turn, right);
     struct server *server = server_open(answer_in_turn, right);
     assert_int_equal(setenv("http_proxy", server_url(proxy), 1), 0);
-    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct baton *client = open_at(server_url(server), nullptr, nullptr);
     (void)acquire(client);
     assert_int_equal(unsetenv("http_proxy"), 0);
     assert_int_equal(server_count(proxy), 0);
@@ -535,13 +535,13 @@ static void test_a_child_has_no_connection(void **state)
     (void)state;
     struct reply replies[] = {{201, "", LOCK}, {200, "", LOCK}, {0}};
     struct server *server = server_open(answer_in_turn, replies);
-    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct baton *client = open_at(server_url(server), nullptr, nullptr);
     struct baton_lock *lock = acquire(client);
     assert_int_equal(count_inherited(), 0);
     pid_t child = fork();
     if (child == 0) {
-        bool is_right = baton_renew(lock, 0, NULL) == BATON_INVALID && baton_release(lock, 0, NULL) == BATON_INVALID &&
-                        baton_keep(lock, NULL, NULL) == BATON_INVALID && baton_lock_token(lock) == 7 &&
+        bool is_right = baton_renew(lock, 0, nullptr) == BATON_INVALID && baton_release(lock, 0, nullptr) == BATON_INVALID &&
+                        baton_keep(lock, nullptr, nullptr) == BATON_INVALID && baton_lock_token(lock) == 7 &&
                         baton_lock_left_ms(lock) > 0;
         baton_close(client);
         _exit(is_right ? 0 : 1);
@@ -549,7 +549,7 @@ static void test_a_child_has_no_connection(void **state)
     int status = -1;
     assert_int_equal(waitpid(child, &status, 0), child);
     assert_int_equal(status, 0);
-    assert_int_equal(baton_renew(lock, 0, NULL), BATON_OK);
+    assert_int_equal(baton_renew(lock, 0, nullptr), BATON_OK);
     assert_int_equal(server_count(server), 2);
     baton_close(client);
     server_close(server);
@@ -560,7 +560,7 @@ static void test_a_child_sees_its_parents_renewal_and_release(void **state)
     (void)state;
     struct reply replies[] = {{201, "", LOCK}, {200, "", LOCK}, {0}};
     struct server *server = server_open(answer_in_turn, replies);
-    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct baton *client = open_at(server_url(server), nullptr, nullptr);
     struct baton_lock *lock = acquire(client);
     uint64_t granted_ns = baton_lock_deadline_ns(lock);
     int ends[2];
@@ -575,10 +575,10 @@ static void test_a_child_sees_its_parents_renewal_and_release(void **state)
         _exit(saw_renewal && saw_release ? 0 : 1);
     }
     close(ends[1]);
-    assert_int_equal(baton_renew(lock, 0, NULL), BATON_OK);
+    assert_int_equal(baton_renew(lock, 0, nullptr), BATON_OK);
     assert_int_equal(write(ends[0], &turn, 1), 1);
     assert_int_equal(read(ends[0], &turn, 1), 1);
-    assert_int_equal(baton_release(lock, BATON_SUCCEEDED, NULL), BATON_OK);
+    assert_int_equal(baton_release(lock, BATON_SUCCEEDED, nullptr), BATON_OK);
     close(ends[0]);
     int status = -1;
     assert_int_equal(waitpid(child, &status, 0), child);
@@ -598,11 +598,11 @@ static void answer_if_time_is_up(struct server *server, int connection, size_t n
 static void test_a_lock_has_no_time_left_before_its_release_is_sent(void **state)
 {
     (void)state;
-    struct baton_lock *_Atomic lock = NULL;
+    struct baton_lock *_Atomic lock = nullptr;
     struct server *server = server_open(answer_if_time_is_up, (void *)&lock);
-    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct baton *client = open_at(server_url(server), nullptr, nullptr);
     lock = acquire(client);
-    assert_int_equal(baton_release(lock, BATON_SUCCEEDED, NULL), BATON_OK);
+    assert_int_equal(baton_release(lock, BATON_SUCCEEDED, nullptr), BATON_OK);
     baton_close(client);
     server_close(server);
 }
@@ -633,5 +633,5 @@ int main(void)
         cmocka_unit_test(test_a_child_sees_its_parents_renewal_and_release),
         cmocka_unit_test(test_a_lock_has_no_time_left_before_its_release_is_sent),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

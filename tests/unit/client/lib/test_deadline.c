@@ -88,7 +88,7 @@ static void test_more_locks_than_mappings_keep_their_own_deadlines(void **state)
     enum { LOCKS = 100000 };
     static _Atomic uint64_t *slots[LOCKS];
     static struct deadline_page *pages[LOCKS];
-    struct deadline_page *current = NULL;
+    struct deadline_page *current = nullptr;
     for (size_t i = 0; i < LOCKS; i++) {
         slots[i] = deadline_page_take(&current);
         assert_non_null(slots[i]);
@@ -113,5 +113,5 @@ int main(void)
         cmocka_unit_test(test_the_clock_goes_on),
         cmocka_unit_test(test_more_locks_than_mappings_keep_their_own_deadlines),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

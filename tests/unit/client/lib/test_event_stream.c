@@ -97,5 +97,5 @@ int main(void)
         cmocka_unit_test(a_new_connection_resets_the_parser),
         cmocka_unit_test(parsing_stops_on_request_or_at_an_endless_line),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

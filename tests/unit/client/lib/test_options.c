@@ -16,7 +16,7 @@
 static struct baton *open_at(const char *endpoints)
 {
     struct baton_options options = {.endpoints = endpoints, .holder = "a"};
-    struct baton *client = NULL;
+    struct baton *client = nullptr;
     struct baton_result result;
     assert_int_equal(baton_open(&options, &client, &result), BATON_OK);
     return client;
@@ -30,7 +30,7 @@ static void test_endpoints_are_urls_or_hosts(void **state)
     static const char *const urls[] = {"http://a:1",          "http://b:7420",        "http://c:2",
                                        "https://d:443",       "https://e:3/baton",    "http://[::1]:7420",
                                        "http://127.0.0.1:80", "http://LocalHost:7420"};
-    assert_int_equal(client->n_endpoints, sizeof urls / sizeof urls[0]);
+    assert_int_equal(client->n_endpoints, _Countof(urls));
     for (size_t i = 0; i < client->n_endpoints; i++) {
         assert_string_equal(client->endpoints[i].url, urls[i]);
         assert_int_equal(client->endpoints[i].is_loopback, i >= 5);
@@ -52,8 +52,8 @@ static void test_a_name_that_begins_with_127_is_not_loopback(void **state)
 static void test_the_default_endpoint_is_this_machine(void **state)
 {
     (void)state;
-    struct baton *client = NULL;
-    assert_int_equal(baton_open(NULL, &client, NULL), BATON_OK);
+    struct baton *client = nullptr;
+    assert_int_equal(baton_open(nullptr, &client, nullptr), BATON_OK);
     assert_string_equal(client->endpoints[0].url, "http://127.0.0.1:7420");
     assert_true(baton_holder(client)[0] != 0);
     baton_close(client);
@@ -61,12 +61,12 @@ static void test_the_default_endpoint_is_this_machine(void **state)
 
 static void assert_refused(const struct baton_options *options, const char *part)
 {
-    struct baton *client = NULL;
+    struct baton *client = nullptr;
     struct baton_result result;
     assert_int_equal(baton_open(options, &client, &result), BATON_INVALID);
     assert_null(client);
     assert_int_equal(result.status, BATON_INVALID);
-    if (strstr(result.text, part) == NULL) {
+    if (strstr(result.text, part) == nullptr) {
         fail_msg("\"%s\" doesn't say \"%s\"", result.text, part);
     }
 }
@@ -85,7 +85,7 @@ static void test_wrong_options_are_explained(void **state)
         {"http://a b", "isn't a URL"},
         {"1,2,3,4,5,6,7,8,9,10,11,12,13,14,15,16,17,18,19,20,21,22,23,24,25,26,27,28,29,30,31,32,33", "at most 32"},
     };
-    for (size_t i = 0; i < sizeof endpoints / sizeof endpoints[0]; i++) {
+    for (size_t i = 0; i < _Countof(endpoints); i++) {
         assert_refused(&(struct baton_options){.endpoints = endpoints[i][0]}, endpoints[i][1]);
     }
     char long_one[CLIENT_URL_MAX + 2];
@@ -102,7 +102,7 @@ static void test_wrong_options_are_explained(void **state)
 static void test_a_secret_in_a_url_is_not_repeated(void **state)
 {
     (void)state;
-    struct baton *client = NULL;
+    struct baton *client = nullptr;
     struct baton_result result;
     struct baton_options options = {.endpoints = "http://user:secret@a"};
     assert_int_equal(baton_open(&options, &client, &result), BATON_INVALID);
@@ -117,7 +117,7 @@ static void test_wrong_requests_are_not_sent(void **state)
         struct baton_request request;
         const char *part;
     } wrong[] = {
-        {{.schedule = NULL}, "schedule"},
+        {{.schedule = nullptr}, "schedule"},
         {{.schedule = ""}, "schedule"},
         {{.schedule = "a/../b"}, "schedule"},
         {{.schedule = "_a"}, "schedule"},
@@ -129,16 +129,16 @@ static void test_wrong_requests_are_not_sent(void **state)
         {{.schedule = "a", .metadata = "[1]"}, "metadata"},
         {{.schedule = "a", .metadata = "{"}, "metadata"},
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
-        struct baton_lock *lock = NULL;
+    for (size_t i = 0; i < _Countof(wrong); i++) {
+        struct baton_lock *lock = nullptr;
         struct baton_result result;
         assert_int_equal(baton_acquire(client, &wrong[i].request, &lock, &result), BATON_INVALID);
         assert_null(lock);
         assert_non_null(strstr(result.text, wrong[i].part));
     }
     struct baton_result result;
-    assert_int_equal(baton_show(client, "a b", NULL, NULL, &result), BATON_INVALID);
-    assert_int_equal(baton_list(client, "&x", NULL, NULL, &result), BATON_INVALID);
+    assert_int_equal(baton_show(client, "a b", nullptr, nullptr, &result), BATON_INVALID);
+    assert_int_equal(baton_list(client, "&x", nullptr, nullptr, &result), BATON_INVALID);
     baton_close(client);
 }
 
@@ -180,5 +180,5 @@ int main(void)
         cmocka_unit_test(test_ids_are_escaped),
         cmocka_unit_test(test_text_from_outside_is_cleaned),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

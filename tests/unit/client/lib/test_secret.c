@@ -37,7 +37,7 @@ static void test_encodings_line_ends_and_blanks_give_the_same_secret(void **stat
         {BYTES("\n\t xyz\t\r\n\r\n")},
         {BYTES("\xef\xbb\xbfxyz\r\n")},
     };
-    for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
+    for (size_t i = 0; i < _Countof(files); i++) {
         char secret[SECRET_BYTES_MAX + 1];
         char why[256];
         file_set(files[i].bytes, files[i].len);
@@ -71,7 +71,7 @@ static void test_a_malformed_secret_is_refused_at_open(void **state)
         {BYTES("\xff\xfex\0y\0z\0\r\0\n\0"), "save the file as UTF-8"},
         {BYTES("\0x\0y\0z\0\n"), "save the file as UTF-8"},
     };
-    for (size_t i = 0; i < sizeof files / sizeof files[0]; i++) {
+    for (size_t i = 0; i < _Countof(files); i++) {
         file_set(files[i].bytes, files[i].len);
         assert_open_fails(path, files[i].cause);
     }
@@ -85,7 +85,7 @@ static void test_the_length_has_a_limit(void **state)
     char bytes[3 * SECRET_BYTES_MAX];
     memset(bytes, 'x', sizeof bytes);
     file_set(bytes, SECRET_BYTES_MAX);
-    assert_int_equal(secret_check(path, NULL, NULL), SECRET_OK);
+    assert_int_equal(secret_check(path, nullptr, nullptr), SECRET_OK);
     file_set(bytes, SECRET_BYTES_MAX + 1);
     assert_open_fails(path, "too long");
     file_set(bytes, sizeof bytes);
@@ -116,5 +116,5 @@ int main(void)
         cmocka_unit_test(test_the_length_has_a_limit),
         cmocka_unit_test(test_an_empty_file_fails_the_first_call),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -41,7 +41,7 @@ static struct observation observe(json_t *page, size_t problems_wanted)
     json_t *problems = json_array();
     struct bulk *bulk = bulk_open(&observation, &record);
     bulk_add_page(bulk, page, problems);
-    bulk_add_page(bulk, page, NULL);
+    bulk_add_page(bulk, page, nullptr);
     bulk_finish(bulk, problems);
     observation_sort(&observation);
     assert_int_equal(json_array_size(problems), problems_wanted);
@@ -129,5 +129,5 @@ int main(void)
         cmocka_unit_test(test_a_job_that_used_to_succeed_is_not_hidden_by_unrelated_ids),
         cmocka_unit_test(test_ids_that_have_recovered_are_summarized_as_clear),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

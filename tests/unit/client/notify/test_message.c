@@ -39,7 +39,7 @@ static struct message failures(size_t count, const char *output, struct message_
         observation_add_job(&observation, job);
         json_decref(job);
     }
-    observation_apply_problems(&observation, NULL, "baton.notify");
+    observation_apply_problems(&observation, nullptr, "baton.notify");
     return first_message(&observation, format);
 }
 
@@ -53,7 +53,7 @@ static void test_a_message_names_job_firing_host_and_reason(void **state)
                                       "https://baton.example.org/#/jobs/db%3A00000\n"
                                       "> disk full\n> ~!id\n> .\n> Bcc: a@example.org\\x1b[2J\n");
     message_close(&message);
-    message = failures(1, NULL, FORMAT(BODY_MAIL));
+    message = failures(1, nullptr, FORMAT(BODY_MAIL));
     assert_non_null(strstr(message.body, "Any output is on that host.\n")); /* no agent, so no baton logs */
     message_close(&message);
 }
@@ -83,7 +83,7 @@ static void test_output_has_no_markup(void **state)
 {
     (void)state;
     const char *const markup[] = {"<!channel>", "<@U1>", "@channel", "@HERE", " @ops", "```", "](http", "<users/all>"};
-    for (size_t i = 0; i < sizeof markup / sizeof *markup; i++) {
+    for (size_t i = 0; i < _Countof(markup); i++) {
         for (enum body_format body = 0; body < BODY_FORMATS; body++) {
             struct message message = failures(1, markup[i], FORMAT(body));
             assert_null(strstr(message.body, markup[i]));
@@ -98,7 +98,7 @@ static void test_a_command_can_be_pasted_and_mentions_nobody(void **state)
     const char *const commands[][2] = {{"baton trigger patch@alloy-1", "baton trigger patch@alloy-1\n"},
                                        {"baton trigger patch@all-1", "baton trigger patch@''all-1\n"},
                                        {"baton hosts '<@here>'", "baton hosts '<''@''here>'\n"}};
-    for (size_t i = 0; i < sizeof commands / sizeof *commands; i++) {
+    for (size_t i = 0; i < _Countof(commands); i++) {
         struct observation observation = {.now_ms = 1800000000000};
         observation_add(&observation, SUBJECT_JOB, "patch", (struct subject){.problem = PROBLEM_FAILING},
                         json_pack("{s:[s]}", "next", commands[i][0]));
@@ -115,9 +115,9 @@ static void test_size_limits(void **state)
     char output[1025] = {0};
     memset(output, '&', sizeof output - 1);
     const size_t counts[] = {1, 4, 1000, 6000};
-    for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
+    for (size_t i = 0; i < _Countof(counts); i++) {
         struct message message = failures(counts[i], output, FORMAT(BODY_SLACK));
-        json_t *body = json_loads(message.body, 0, NULL);
+        json_t *body = json_loads(message.body, 0, nullptr);
         const char *text = result_string(body, "text");
         size_t listed = json_array_size(json_object_get(body, "changes"));
         assert_uint_in_range(strlen(text), 1, 4000);
@@ -153,9 +153,9 @@ static void test_each_format_has_its_body_and_limit(void **state)
         {BODY_GOOGLE_CHAT, "{\"text\":\"[baton] 6000 new", 32000},
         {BODY_TEXT, "[baton] 6000 new", 4096},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct message message = failures(6000, output, FORMAT(rows[i].body));
-        json_t *body = json_loads(message.body, 0, NULL);
+        json_t *body = json_loads(message.body, 0, nullptr);
         assert_memory_equal(message.body, rows[i].begin, strlen(rows[i].begin));
         assert_uint_in_range(strlen(message.body), 1, rows[i].bytes);
         assert_uint_in_range(strlen(result_string(body, "content")), 0, 2000);
@@ -173,7 +173,7 @@ static void test_each_format_has_its_body_and_limit(void **state)
 /* Parses the message's JSON body, and closes the message. */
 static json_t *members_of(struct message message)
 {
-    json_t *members = json_loads(message.body, 0, NULL);
+    json_t *members = json_loads(message.body, 0, nullptr);
     message_close(&message);
     return members;
 }
@@ -223,7 +223,7 @@ static void test_the_url_chooses_the_format(void **state)
         {"https://discord.com:x@example.org/api/webhooks/1/x", BODY_SLACK},
         {"https://example.org?to=chat.googleapis.com", BODY_SLACK},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         assert_int_equal(body_format_of_url(rows[i].url), rows[i].body);
     }
 }
@@ -245,7 +245,7 @@ static void test_only_discords_old_api_counts_retry_after_in_milliseconds(void *
         {"https://example.org/api/webhooks/1/x", BODY_SLACK, false},
         {"https://example.org/hooks/slack", BODY_SLACK, false},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         assert_int_equal(body_retry_after_is_ms(rows[i].url, rows[i].body, "{\"retry_after\": 2000}"), rows[i].is_ms);
         assert_false(body_retry_after_is_ms(rows[i].url, rows[i].body, "error code: 1015"));
     }
@@ -264,5 +264,5 @@ int main(void)
         cmocka_unit_test(test_a_workflow_gets_the_card_and_slacks_members),
         cmocka_unit_test(test_the_url_chooses_the_format),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

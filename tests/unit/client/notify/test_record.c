@@ -216,7 +216,7 @@ static void test_an_earlier_problem_is_sent_again_once_the_job_settles_on_it(voi
 
 static void apply_problems(struct world *world, const char *text)
 {
-    json_t *problems = json_loads(text, 0, NULL);
+    json_t *problems = json_loads(text, 0, nullptr);
     assert_non_null(problems);
     world->next.has_whole_list = true;
     json_array_extend(world->problems, problems);
@@ -377,7 +377,7 @@ static void test_deleted_jobs_are_reported_once(void **state)
     JOB("a", .state = "failing", .problem_s = 1);
     EXPECT(10, "broken:a");
     struct subject lapse = {.state = STATE_GONE, .problem = PROBLEM_UNUSED, .since_ms = START + 11000};
-    observation_add(&world->next, SUBJECT_JOB, "b", lapse, NULL);
+    observation_add(&world->next, SUBJECT_JOB, "b", lapse, nullptr);
     EXPECT(12, "");
     take_over(world);
     assert_int_equal(world->record.unused_ms, lapse.since_ms);
@@ -389,8 +389,8 @@ static void test_a_job_that_is_declared_again_is_not_reported_as_removed(void **
 {
     struct world *world = *state;
     struct subject removal = {.state = STATE_GONE, .problem = PROBLEM_DOWN, .since_ms = START + 9000};
-    observation_add(&world->next, SUBJECT_JOB, "back", removal, NULL);
-    observation_add(&world->next, SUBJECT_JOB, "locked", removal, NULL);
+    observation_add(&world->next, SUBJECT_JOB, "back", removal, nullptr);
+    observation_add(&world->next, SUBJECT_JOB, "locked", removal, nullptr);
     EXPECT(10, "");
     take_over(world);
     add(world, observation_add_job, json_pack("{s:s, s:s, s:s}", "id", "back", "state", "new", "cron", "@daily"));
@@ -488,7 +488,7 @@ static void test_the_grace_of_a_problem_from_health_depends_on_its_code(void **s
         health_problem(world, "n1", "certificate_expiring");
         health_problem(world, "n1", "disk_low");
         health_problem(world, "n1", "stalled_loop");
-        EXPECT(100 + 30 * i, wanted[i] != NULL ? wanted[i] : "");
+        EXPECT(100 + 30 * i, wanted[i] != nullptr ? wanted[i] : "");
     }
 }
 
@@ -505,7 +505,7 @@ static void test_a_fault_that_has_become_a_worse_one_recovers_only_with_it(void 
         {"host", "h", "over_limit", "cloned"},
     };
     struct world *world = *state;
-    for (size_t i = 0; i < sizeof faults / sizeof *faults; i++) {
+    for (size_t i = 0; i < _Countof(faults); i++) {
         const char *const *fault = faults[i];
         record_clear(&world->record);
         for (int round = 0; round < 6; round++) {
@@ -547,7 +547,7 @@ static void test_more_broken_jobs_than_the_record_holds(void **state)
             char id[32];
             (void)sprintf(id, "job-%05d-nightly", i);
             struct subject subject = {.problem = PROBLEM_FAILING, .since_ms = START, .problem_ms = START};
-            observation_add(&world->next, SUBJECT_JOB, id, subject, NULL);
+            observation_add(&world->next, SUBJECT_JOB, id, subject, nullptr);
         }
         if (round >= 2) {
             JOB("zz", .state = "failing", .problem_s = 250);
@@ -639,5 +639,5 @@ int main(void)
         TEST(test_a_notifier_reports_its_broken_receiver_but_not_its_own_silence),
         TEST(test_back_off),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

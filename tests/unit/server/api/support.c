@@ -16,13 +16,13 @@ void parsed_input(struct parsed *parsed, const struct api_input *input)
 static size_t split_query(const char *query, struct api_pair *pairs, size_t max)
 {
     size_t n = 0;
-    while (query != NULL && *query != 0) {
+    while (query != nullptr && *query != 0) {
         assert_true(n < max);
         size_t len = strcspn(query, "&");
         const char *equals = memchr(query, '=', len);
-        size_t name_len = equals == NULL ? len : (size_t)(equals - query);
+        size_t name_len = equals == nullptr ? len : (size_t)(equals - query);
         pairs[n].name = (struct slice){.base = (const uint8_t *)query, .len = name_len};
-        pairs[n].value = equals == NULL
+        pairs[n].value = equals == nullptr
                              ? (struct slice){0}
                              : (struct slice){.base = (const uint8_t *)equals + 1, .len = len - name_len - 1};
         n++;
@@ -41,7 +41,7 @@ void parsed_request(struct parsed *parsed, const char *line, const char *query, 
         .path = slice_of(space + 1),
         .query = pairs,
         .n_query = split_query(query, pairs, 8),
-        .body = slice_of(body == NULL ? "" : body),
+        .body = slice_of(body == nullptr ? "" : body),
     };
     parsed_input(parsed, &input);
 }
@@ -72,7 +72,7 @@ void assert_problem(const struct api_answer *answer, unsigned status, const char
     assert_true(strlen(member(problem, "title")) > 0);
     assert_true(strlen(member(problem, "detail")) > 0);
     assert_int_equal(answer->retry_after_s > 0, status == 503);
-    if (field != NULL) {
+    if (field != nullptr) {
         assert_non_null(member(problem, "field"));
         assert_string_equal(member(problem, "field"), field);
     }
@@ -85,7 +85,7 @@ void assert_refused(const char *line, const char *query, const char *body, unsig
     struct parsed parsed;
     parsed_request(&parsed, line, query, body);
     if (parsed.ok) {
-        fail_msg("%s?%s %s was taken", line, query == NULL ? "" : query, body == NULL ? "" : body);
+        fail_msg("%s?%s %s was taken", line, query == nullptr ? "" : query, body == nullptr ? "" : body);
     }
     assert_problem(&parsed.answer, status, code, field);
     parsed_close(&parsed);
@@ -96,7 +96,7 @@ void assert_taken(const char *line, const char *query, const char *body)
     struct parsed parsed;
     parsed_request(&parsed, line, query, body);
     if (!parsed.ok) {
-        fail_msg("%s?%s %s was refused: %.*s", line, query == NULL ? "" : query, body == NULL ? "" : body,
+        fail_msg("%s?%s %s was refused: %.*s", line, query == nullptr ? "" : query, body == nullptr ? "" : body,
                  SLICE_PRINT(buffer_slice(&parsed.answer.body)));
     }
     parsed_close(&parsed);
@@ -132,12 +132,12 @@ void body_with(char *body, size_t size, const char *line, const char *field, con
 {
     const char *separator = "";
     size_t len = (size_t)snprintf(body, size, "{");
-    if (field != NULL) {
+    if (field != nullptr) {
         len += (size_t)snprintf(body + len, size - len, "\"%s\":%s", field, json);
         separator = ",";
     }
-    for (size_t i = 0; i < sizeof needs / sizeof needs[0]; i++) {
-        if (strcmp(needs[i].line, line) == 0 && (field == NULL || strcmp(needs[i].field, field) != 0)) {
+    for (size_t i = 0; i < _Countof(needs); i++) {
+        if (strcmp(needs[i].line, line) == 0 && (field == nullptr || strcmp(needs[i].field, field) != 0)) {
             assert_true(len < size);
             len += (size_t)snprintf(body + len, size - len, "%s\"%s\":%s", separator, needs[i].field, needs[i].json);
             separator = ",";
@@ -151,14 +151,14 @@ void assert_value_refused(const char *line, const char *field, const char *json)
 {
     char body[8192];
     body_with(body, sizeof body, line, field, json);
-    assert_refused(line, NULL, body, 400, "invalid_field", field);
+    assert_refused(line, nullptr, body, 400, "invalid_field", field);
 }
 
 void assert_value_taken(const char *line, const char *field, const char *json)
 {
     char body[8192];
     body_with(body, sizeof body, line, field, json);
-    assert_taken(line, NULL, body);
+    assert_taken(line, nullptr, body);
 }
 
 bool row_is_fleetlock(const struct api_route_row *row)
@@ -170,8 +170,8 @@ void line_of(char *line, size_t size, const struct api_route_row *row)
 {
     size_t len = strcspn(row->path, "{");
     const char *end = strchr(row->path, '}');
-    int written = snprintf(line, size, "%s %.*s%s%s", row->method, (int)len, row->path, end == NULL ? "" : "a",
-                           end == NULL ? "" : end + 1);
+    int written = snprintf(line, size, "%s %.*s%s%s", row->method, (int)len, row->path, end == nullptr ? "" : "a",
+                           end == nullptr ? "" : end + 1);
     assert_true(written < (int)size);
 }
 
@@ -180,9 +180,9 @@ const char *body_of(char *body, size_t size, const struct api_route_row *row)
     char line[128];
     line_of(line, sizeof line, row);
     if (strcmp(row->method, "POST") != 0 && strcmp(row->method, "PUT") != 0) {
-        return NULL;
+        return nullptr;
     }
-    body_with(body, size, line, NULL, NULL);
+    body_with(body, size, line, nullptr, nullptr);
     return body;
 }
 
@@ -197,6 +197,6 @@ uint64_t random_next(uint64_t *seed)
 void assert_slice(struct slice slice, const char *text)
 {
     if (!slice_equal(slice, slice_of(text))) {
-        fail_msg("expected %s, got %.*s", text == NULL ? "nothing" : text, SLICE_PRINT(slice));
+        fail_msg("expected %s, got %.*s", text == nullptr ? "nothing" : text, SLICE_PRINT(slice));
     }
 }

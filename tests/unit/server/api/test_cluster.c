@@ -15,7 +15,7 @@ static void the_join_request_is_accepted_by_the_parser(void **state)
     api_render_join(&join, &body);
     buffer_append(&body, "", 1);
     struct parsed parsed;
-    parsed_request(&parsed, ADD_MEMBER, NULL, (const char *)body.base);
+    parsed_request(&parsed, ADD_MEMBER, nullptr, (const char *)body.base);
     assert_true(parsed.ok);
     const struct add_member_command *add = &parsed.request.command.add_member;
     assert_slice(add->name, "n4");
@@ -63,7 +63,7 @@ static void a_foreign_response_is_not_taken_for_a_cluster(void **state)
         {202, "{\"id\": 4, \"cluster_id\": 7}", "not a batond response"},
         {302, "{\"detail\": 7}", "not a batond response"},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct api_joined joined;
         struct error_text why;
         assert_false(api_parse_joined(cases[i].status, slice_of(cases[i].body), &joined, &why));
@@ -76,7 +76,7 @@ static void addresses_and_incarnations_have_a_form(void **state)
     (void)state;
     static const char *const wrong[] = {"\"h\"",      "\"h:\"",     "\"h:0\"",   "\"h:65536\"", "\":1\"", "\"::1:7\"",
                                         "\"[::1:7\"", "\"::1]:7\"", "\"a b:1\"", "\"h:07\"",    "7",      "null"};
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         assert_value_refused(ADD_MEMBER, "http", wrong[i]);
         assert_value_refused(ADD_MEMBER, "raft", wrong[i]);
     }
@@ -93,5 +93,5 @@ int main(void)
         cmocka_unit_test(a_foreign_response_is_not_taken_for_a_cluster),
         cmocka_unit_test(addresses_and_incarnations_have_a_form),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -114,7 +114,7 @@ static void what_is_not_in_the_log_has_no_id(void **state)
                  "occurrence has already succeeded\"}\n\n");
     buffer_clear(&text);
     api_render_event_leader("n1", 7, WALL_MS, &text);
-    api_render_event_leader(NULL, UINT64_MAX, WALL_MS, &text);
+    api_render_event_leader(nullptr, UINT64_MAX, WALL_MS, &text);
     assert_slice(buffer_slice(&text), "event: leader\ndata: {" AT "\"leader\":\"n1\",\"term\":7}\n\n"
                                       "event: leader\ndata: {" AT "\"leader\":null,\"term\":18446744073709551615}\n\n");
     buffer_clear(&text);
@@ -143,7 +143,7 @@ static void assert_carried(struct slice reason, const char *shown)
     assert_memory_equal(text.base + text.len - 3, "}\n\n", 3);
     const char *data = memmem(text.base, text.len, "\ndata: ", 7);
     assert_non_null(data);
-    json_t *value = json_loadb(data + 7, (size_t)((const char *)text.base + text.len - data) - 7, 0, NULL);
+    json_t *value = json_loadb(data + 7, (size_t)((const char *)text.base + text.len - data) - 7, 0, nullptr);
     assert_non_null(value);
     assert_string_equal(json_string_value(json_object_get(value, "reason")), shown);
     json_decref(value);
@@ -162,7 +162,7 @@ static void any_text_stays_on_its_line(void **state)
         ": not a comment",
         "",
     };
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         assert_carried(slice_of(texts[i]), texts[i]);
     }
     assert_carried((struct slice){.base = (const uint8_t *)"a\xff\xc3", .len = 3}, "a\xef\xbf\xbd\xef\xbf\xbd");
@@ -211,25 +211,25 @@ static void event_filters_are_parsed(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, "GET /events", NULL, NULL);
+    parsed_request(&parsed, "GET /events", nullptr, nullptr);
     assert_true(parsed.ok);
     const struct api_events *events = &parsed.request.events;
-    assert_slice(events->schedule, NULL);
-    assert_slice(events->prefix, NULL);
+    assert_slice(events->schedule, nullptr);
+    assert_slice(events->prefix, nullptr);
     assert_false(events->renewals || events->has_last_id || events->last_id_is_readable);
     assert_int_equal(events->recent, 0);
     parsed_close(&parsed);
-    parsed_request(&parsed, "GET /events", "renewals=true&schedule=a.b&prefix=.b-&recent=65536", NULL);
+    parsed_request(&parsed, "GET /events", "renewals=true&schedule=a.b&prefix=.b-&recent=65536", nullptr);
     assert_true(parsed.ok && events->renewals);
     assert_int_equal(events->recent, LIMIT_EVENTS);
     assert_slice(events->schedule, "a.b");
     assert_slice(events->prefix, ".b-");
-    assert_slice(parsed.request.list.prefix, NULL);
-    assert_slice(parsed.request.schedule_id, NULL);
+    assert_slice(parsed.request.list.prefix, nullptr);
+    assert_slice(parsed.request.schedule_id, nullptr);
     parsed_close(&parsed);
-    parsed_request(&parsed, "GET /events", "renewals=false&prefix=", NULL);
+    parsed_request(&parsed, "GET /events", "renewals=false&prefix=", nullptr);
     assert_true(parsed.ok && !events->renewals);
-    assert_slice(events->prefix, NULL);
+    assert_slice(events->prefix, nullptr);
     parsed_close(&parsed);
 }
 
@@ -243,17 +243,17 @@ static void invalid_event_filters_are_rejected(void **state)
         {"schedule=a b", "schedule"},  {"prefix=a*", "prefix"},      {"prefix=\xff", "prefix"},
         {"recent=0", "recent"},        {"recent=65537", "recent"},   {"recent=", "recent"},
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
-        assert_refused("GET /events", wrong[i][0], NULL, 400, "invalid_field", wrong[i][1]);
+    for (size_t i = 0; i < _Countof(wrong); i++) {
+        assert_refused("GET /events", wrong[i][0], nullptr, 400, "invalid_field", wrong[i][1]);
     }
     char query[400];
     int at = snprintf(query, sizeof query, "schedule=");
     memset(query + at, 'a', LIMIT_NAME_BYTES);
     query[at + LIMIT_NAME_BYTES] = 0;
-    assert_taken("GET /events", query, NULL);
+    assert_taken("GET /events", query, nullptr);
     memcpy(query + at + LIMIT_NAME_BYTES, "a", 2);
-    assert_refused("GET /events", query, NULL, 400, "invalid_field", "schedule");
-    assert_refused("GET /events", NULL, "{}", 400, "invalid_field", "body");
+    assert_refused("GET /events", query, nullptr, 400, "invalid_field", "schedule");
+    assert_refused("GET /events", nullptr, "{}", 400, "invalid_field", "body");
 }
 
 static void an_id_is_three_numbers(void **state)
@@ -300,7 +300,7 @@ static void an_id_is_three_numbers(void **state)
         "1-99999999999999999999999-1",
         "1 1 1",
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         parse_events(&parsed, wrong[i]);
         assert_true(events->has_last_id && !events->last_id_is_readable);
         assert_true(events->last_id.generation == 0 && events->last_id.index == 0 && events->last_id.number == 0);
@@ -348,5 +348,5 @@ int main(void)
         cmocka_unit_test(an_id_is_three_numbers),
         cmocka_unit_test(other_routes_have_no_last_id),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -10,7 +10,7 @@ static void an_acquire_with_every_field_is_taken(void **state)
     (void)state;
     struct parsed parsed;
     parsed_request(
-        &parsed, ACQUIRE, NULL,
+        &parsed, ACQUIRE, nullptr,
         "{\"metadata\":{\"b\":[1,2.5,null,true],\"a\":\"\\u00e4\"},\"wait_ms\":3600000,\"occurrence\":\"2026-01-"
         "02T03:04:05Z\","
         "\"estimated_duration_ms\":0,\"ttl_ms\":60000,\"holder\":\"n1\"}");
@@ -21,7 +21,7 @@ static void an_acquire_with_every_field_is_taken(void **state)
     assert_slice(acquire->holder, "n1");
     assert_slice(acquire->occurrence, "2026-01-02T03:04:05Z");
     assert_slice(acquire->metadata, "{\"a\":\"\xc3\xa4\",\"b\":[1,2.5,null,true]}");
-    assert_slice(acquire->idempotency_key, NULL);
+    assert_slice(acquire->idempotency_key, nullptr);
     assert_true(acquire->has_ttl && acquire->has_estimate);
     assert_int_equal(acquire->ttl_ms, 60000);
     assert_int_equal(acquire->estimate_ms, 0);
@@ -33,12 +33,12 @@ static void an_acquire_needs_no_field(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, ACQUIRE, NULL, " {}\n");
+    parsed_request(&parsed, ACQUIRE, nullptr, " {}\n");
     assert_true(parsed.ok);
     const struct acquire_command *acquire = &parsed.request.command.acquire;
-    assert_slice(acquire->holder, NULL);
-    assert_slice(acquire->occurrence, NULL);
-    assert_slice(acquire->metadata, NULL);
+    assert_slice(acquire->holder, nullptr);
+    assert_slice(acquire->occurrence, nullptr);
+    assert_slice(acquire->metadata, nullptr);
     assert_false(acquire->has_ttl || acquire->has_estimate);
     assert_int_equal(parsed.request.wait_ms, 0);
     parsed_close(&parsed);
@@ -48,7 +48,7 @@ static void a_renewal_is_a_token_and_perhaps_a_ttl(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, RENEW, NULL, "{\"token\":7,\"ttl_ms\":5}");
+    parsed_request(&parsed, RENEW, nullptr, "{\"token\":7,\"ttl_ms\":5}");
     assert_true(parsed.ok);
     assert_int_equal(parsed.request.command.kind, COMMAND_RENEW);
     assert_slice(parsed.request.command.renew.schedule_id, "a");
@@ -56,12 +56,12 @@ static void a_renewal_is_a_token_and_perhaps_a_ttl(void **state)
     assert_true(parsed.request.command.renew.has_ttl);
     assert_int_equal(parsed.request.command.renew.ttl_ms, 5);
     parsed_close(&parsed);
-    parsed_request(&parsed, RENEW, NULL, "{\"token\":7}");
+    parsed_request(&parsed, RENEW, nullptr, "{\"token\":7}");
     assert_true(parsed.ok && !parsed.request.command.renew.has_ttl);
     parsed_close(&parsed);
-    assert_refused(RENEW, NULL, "{}", 400, "invalid_field", "token");
-    assert_refused(RENEW, NULL, "{\"ttl_ms\":5}", 400, "invalid_field", "token");
-    assert_refused(RENEW, NULL, "{\"token\":1,\"holder\":\"h\"}", 400, "unknown_field", "holder");
+    assert_refused(RENEW, nullptr, "{}", 400, "invalid_field", "token");
+    assert_refused(RENEW, nullptr, "{\"ttl_ms\":5}", 400, "invalid_field", "token");
+    assert_refused(RENEW, nullptr, "{\"token\":1,\"holder\":\"h\"}", 400, "unknown_field", "holder");
 }
 
 /* Every numeric field, with its bounds. */
@@ -87,7 +87,7 @@ static const struct {
     {PUT_GROUP, "slots", 0, LIMIT_GROUP_SLOTS},
     {PUT_FREEZE, "ttl_ms", 1, LIMIT_FREEZE_MS},
 };
-#define N_NUMBERS (sizeof numbers / sizeof numbers[0])
+#define N_NUMBERS _Countof(numbers)
 
 static void numbers_are_integers(void **state)
 {
@@ -114,7 +114,7 @@ static void numbers_are_integers(void **state)
         "{}",
     };
     for (size_t n = 0; n < N_NUMBERS; n++) {
-        for (size_t i = 0; i < sizeof never / sizeof never[0]; i++) {
+        for (size_t i = 0; i < _Countof(never); i++) {
             assert_value_refused(numbers[n].line, numbers[n].field, never[i]);
         }
     }
@@ -158,7 +158,7 @@ static void a_number_out_of_its_range_is_told_the_range(void **state)
         body_with(body, sizeof body, numbers[n].line, numbers[n].field, "-1");
         (void)snprintf(range, sizeof range, "from %llu to %llu", numbers[n].min, numbers[n].max);
         struct parsed parsed;
-        parsed_request(&parsed, numbers[n].line, NULL, body);
+        parsed_request(&parsed, numbers[n].line, nullptr, body);
         assert_false(parsed.ok);
         assert_non_null(memmem(parsed.answer.body.base, parsed.answer.body.len, range, strlen(range)));
         parsed_close(&parsed);
@@ -171,10 +171,10 @@ static void malformed_numbers_are_malformed_json(void **state)
     (void)state;
     static const char *const wrong[] = {"01",    "+1",  ".5",       "1.", "1e",  "0x10",
                                         "1_000", "NaN", "Infinity", "-",  "--1", "1 2"};
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         char body[256];
         body_with(body, sizeof body, ACQUIRE, "ttl_ms", wrong[i]);
-        assert_refused(ACQUIRE, NULL, body, 400, "malformed_json", "body");
+        assert_refused(ACQUIRE, nullptr, body, 400, "malformed_json", "body");
     }
 }
 
@@ -196,7 +196,7 @@ static void assert_visible_field(const char *line, const char *field, size_t max
     static const char *const wrong[] = {
         "\"\"",         "\" \"",       "\"a b\"", "\"a\\n\"", "\"a\\u0001\"", "\"\\u007f\"",
         "\"\xc3\xa4\"", "\"\\u00e4\"", "1",       "true",     "[\"a\"]",      "{}"};
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         assert_value_refused(line, field, wrong[i]);
     }
     assert_value_taken(line, field, "\"!\"");
@@ -221,13 +221,13 @@ static void a_group_is_a_name_or_null(void **state)
     assert_value_taken(PUT, "group", string_of(json, LIMIT_NAME_BYTES));
     assert_value_refused(PUT, "group", string_of(json, LIMIT_NAME_BYTES + 1));
     static const char *const right[] = {"null", "\"A.b_c:d@e~f-0\"", "\"\\u0061\"", "\"9\""};
-    for (size_t i = 0; i < sizeof right / sizeof right[0]; i++) {
+    for (size_t i = 0; i < _Countof(right); i++) {
         assert_value_taken(PUT, "group", right[i]);
     }
     static const char *const wrong[] = {"\"\"",     "\".a\"",       "\"-a\"",     "\"a b\"", "\"a/b\"", "\"a*\"",
                                         "\"*\"",    "\"a%b\"",      "1",          "true",    "[\"a\"]", "{}",
                                         "\"a\\n\"", "\"\xc3\xa4\"", "\"\\u0000\""};
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         assert_value_refused(PUT, "group", wrong[i]);
     }
 }
@@ -244,18 +244,18 @@ static void assert_text_field(const char *line, const char *field)
     memcpy(string_of(json, LIMIT_REASON_BYTES + 1) + LIMIT_REASON_BYTES, "\xc3\xa4", 2);
     assert_value_refused(line, field, json);
     static const char *const right[] = {"\" \"", "\"a\\tb\\nc\"", "\"\\u0001\\u007f\"", "\"\xf0\x9f\x98\x80 \\u00e4\""};
-    for (size_t i = 0; i < sizeof right / sizeof right[0]; i++) {
+    for (size_t i = 0; i < _Countof(right); i++) {
         assert_value_taken(line, field, right[i]);
     }
     static const char *const wrong[] = {"1", "0", "true", "false", "[]", "[\"a\"]", "{}", "\"a\\u0000\""};
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         assert_value_refused(line, field, wrong[i]);
     }
     static const char *const malformed[] = {"\"\xff\"", "\"\xc3\"", "\"a\tb\"", "\"\\ud800\""};
-    for (size_t i = 0; i < sizeof malformed / sizeof malformed[0]; i++) {
+    for (size_t i = 0; i < _Countof(malformed); i++) {
         char body[256];
         body_with(body, sizeof body, line, field, malformed[i]);
-        assert_refused(line, NULL, body, 400, "malformed_json", "body");
+        assert_refused(line, nullptr, body, 400, "malformed_json", "body");
     }
 }
 
@@ -279,7 +279,7 @@ static void flags_are_true_or_false(void **state)
     assert_value_taken(REVOKE, "force", "true");
     assert_value_taken(REVOKE, "force", "false");
     static const char *const wrong[] = {"1", "0", "\"true\"", "\"\"", "[]", "[true]", "{}"};
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         assert_value_refused(REVOKE, "force", wrong[i]);
     }
 }
@@ -287,10 +287,10 @@ static void flags_are_true_or_false(void **state)
 static void unknown_fields_are_named(void **state)
 {
     (void)state;
-    assert_refused(ACQUIRE, NULL, "{\"holder\":\"h\",\"ttl\":1}", 400, "unknown_field", "ttl");
-    assert_refused(ACQUIRE, NULL, "{\"holder\":\"h\",\"Holder\":\"h\"}", 400, "unknown_field", "Holder");
-    assert_refused(ACQUIRE, NULL, "{\"holder\":\"h\",\"\":1}", 400, "unknown_field", "");
-    assert_refused(ACQUIRE, NULL, "{\"holder\":\"h\",\"\xc3\xa4\":1}", 400, "unknown_field", "\xc3\xa4");
+    assert_refused(ACQUIRE, nullptr, "{\"holder\":\"h\",\"ttl\":1}", 400, "unknown_field", "ttl");
+    assert_refused(ACQUIRE, nullptr, "{\"holder\":\"h\",\"Holder\":\"h\"}", 400, "unknown_field", "Holder");
+    assert_refused(ACQUIRE, nullptr, "{\"holder\":\"h\",\"\":1}", 400, "unknown_field", "");
+    assert_refused(ACQUIRE, nullptr, "{\"holder\":\"h\",\"\xc3\xa4\":1}", 400, "unknown_field", "\xc3\xa4");
     static const struct {
         const char *line;
         const char *field;
@@ -316,10 +316,10 @@ static void unknown_fields_are_named(void **state)
         {PUT, "estimated_duration_m"},
         {PUT, "Slots"},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char body[256];
         body_with(body, sizeof body, cases[i].line, cases[i].field, "null");
-        assert_refused(cases[i].line, NULL, body, 400, "unknown_field", cases[i].field);
+        assert_refused(cases[i].line, nullptr, body, 400, "unknown_field", cases[i].field);
     }
 }
 
@@ -358,15 +358,15 @@ static void fields_given_twice_are_named(void **state)
         {PUT_FREEZE, "ttl_ms", "1"},
         {RENEW_BATCH, "locks", "[{\"schedule_id\":\"a\",\"token\":1}]"},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char value[256];
         char body[512];
         (void)snprintf(value, sizeof value, "%s , \"%s\" : %s", cases[i].value, cases[i].field, cases[i].value);
         body_with(body, sizeof body, cases[i].line, cases[i].field, value);
-        assert_refused(cases[i].line, NULL, body, 400, "invalid_field", cases[i].field);
+        assert_refused(cases[i].line, nullptr, body, 400, "invalid_field", cases[i].field);
     }
-    assert_refused(ACQUIRE, NULL, "{\"hol\\u0064er\":\"h\",\"holder\":\"h\"}", 400, "invalid_field", "holder");
-    assert_refused(ACQUIRE, NULL, "{\"x\\\"y\":1,\"x\\\"y\":1}", 400, "invalid_field", "x\\\"y");
+    assert_refused(ACQUIRE, nullptr, "{\"hol\\u0064er\":\"h\",\"holder\":\"h\"}", 400, "invalid_field", "holder");
+    assert_refused(ACQUIRE, nullptr, "{\"x\\\"y\":1,\"x\\\"y\":1}", 400, "invalid_field", "x\\\"y");
 }
 
 int main(void)
@@ -386,5 +386,5 @@ int main(void)
         cmocka_unit_test(unknown_fields_are_named),
         cmocka_unit_test(fields_given_twice_are_named),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -9,20 +9,20 @@ static void an_inline_timetable_is_parsed_like_a_body(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, ACQUIRE, NULL,
+    parsed_request(&parsed, ACQUIRE, nullptr,
                    "{\"holder\": \"h\", \"metadata\": {\"x\": 0.5}, \"occurrence\": \"@firing\", "
                    "\"timetable\": {\"every_ms\": 6e4, \"replace\": false}}");
     assert_true(parsed.ok && parsed.request.wants_notes && parsed.request.command.acquire.wants_firing);
-    assert_slice(parsed.request.command.acquire.occurrence, NULL);
+    assert_slice(parsed.request.command.acquire.occurrence, nullptr);
     const struct declaration *declaration = &parsed.request.timetable.declaration;
     assert_int_equal(declaration->definition.every_ms, 60000);
     assert_int_equal(declaration->definition.max_attempts, 1);
     assert_true(declaration->keeps_existing);
     parsed_close(&parsed);
     assert_value_refused(ACQUIRE, "timetable", "\"* * * * *\"");
-    assert_refused(ACQUIRE, NULL, "{\"holder\": \"h\", \"timetable\": {\"window_ms\": 0}}", 400, "invalid_field",
+    assert_refused(ACQUIRE, nullptr, "{\"holder\": \"h\", \"timetable\": {\"window_ms\": 0}}", 400, "invalid_field",
                    "timetable.window_ms");
-    assert_refused(ACQUIRE, NULL, "{\"holder\": \"h\", \"timetable\": {\"enforced\": true}}", 400, "unknown_field",
+    assert_refused(ACQUIRE, nullptr, "{\"holder\": \"h\", \"timetable\": {\"enforced\": true}}", 400, "unknown_field",
                    "timetable.enforced");
 }
 
@@ -40,7 +40,7 @@ static void assert_text_limit(const char *field, size_t limit)
 static void the_fields_of_a_timetable_have_limits(void **state)
 {
     (void)state;
-    _Static_assert(LIMIT_WINDOW_MS == 316224000000, "as written below");
+    static_assert(LIMIT_WINDOW_MS == 316224000000, "as written below");
     assert_text_limit("cron", LIMIT_CRON_BYTES);
     assert_text_limit("timezone", LIMIT_TIMEZONE_BYTES);
     assert_value_taken("PUT /schedules/a/timetable", "window_ms", "316224000000");
@@ -51,7 +51,7 @@ static void a_release_carries_a_report(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, "DELETE /locks/a", "token=1&reason=interrupted&outcome=failed&exit_code=-2147483648", NULL);
+    parsed_request(&parsed, "DELETE /locks/a", "token=1&reason=interrupted&outcome=failed&exit_code=-2147483648", nullptr);
     const struct run_report *report = &parsed.request.command.release.report;
     assert_true(parsed.ok && report->has_exit_code && report->exit_code == INT32_MIN);
     assert_int_equal(report->failure, FIRING_REASON_INTERRUPTED);
@@ -65,8 +65,8 @@ static void a_release_carries_a_report(void **state)
         {"token=1&outcome=failed&reason=frozen", "reason"},
         {"token=1&reason=exit_code", "reason"},
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
-        assert_refused("DELETE /locks/a", wrong[i][0], NULL, 400, "invalid_field", wrong[i][1]);
+    for (size_t i = 0; i < _Countof(wrong); i++) {
+        assert_refused("DELETE /locks/a", wrong[i][0], nullptr, 400, "invalid_field", wrong[i][1]);
     }
 }
 
@@ -83,9 +83,9 @@ static void an_exit_code_decides_the_outcome_unless_one_is_given(void **state)
         {"token=1&exit_code=3&outcome=succeeded", RUN_SUCCEEDED},
         {"token=1&outcome=failed&exit_code=0", RUN_FAILED},
     };
-    for (size_t i = 0; i < sizeof releases / sizeof releases[0]; i++) {
+    for (size_t i = 0; i < _Countof(releases); i++) {
         struct parsed parsed;
-        parsed_request(&parsed, "DELETE /locks/a", releases[i].query, NULL);
+        parsed_request(&parsed, "DELETE /locks/a", releases[i].query, nullptr);
         assert_true(parsed.ok && parsed.request.command.release.has_outcome);
         assert_int_equal(parsed.request.command.release.outcome, releases[i].outcome);
         parsed_close(&parsed);
@@ -167,5 +167,5 @@ int main(void)
         cmocka_unit_test(records_show_only_what_applies),
         cmocka_unit_test(only_a_client_that_uses_a_new_field_gets_notes),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -61,7 +61,7 @@ static void distinct_machine_ids_map_to_distinct_holders(void **state)
     static const char *const ids[][2] = {
         {"a b", "a%20b"}, {"a%20b", "a%2520b"}, {"\\u00fc", "%C3%BC"}, {"\\n", "%0A"}, {"/#?\\\"", "/#?\""},
     };
-    for (size_t i = 0; i < sizeof ids / sizeof ids[0]; i++) {
+    for (size_t i = 0; i < _Countof(ids); i++) {
         struct parsed parsed;
         ask_as(&parsed, "g", ids[i][0]);
         assert_true(parsed.ok);
@@ -100,7 +100,7 @@ static void errors_use_the_fleetlock_format(void **state)
         const char *body;
         const char *kind;
     } wrong[] = {
-        {NULL, good, "invalid_field"},
+        {nullptr, good, "invalid_field"},
         {"True", good, "invalid_field"},
         {"", good, "invalid_field"},
         {"true", "", "malformed_json"},
@@ -116,7 +116,7 @@ static void errors_use_the_fleetlock_format(void **state)
         {"true", "{\"client_params\":{\"group\":\"g_1\",\"id\":\"m\"}}", "invalid_field"},
         {"true", "{\"client_params\":{\"group\":\"g\",\"group\":\"h\",\"id\":\"m\"}}", "invalid_field"},
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         struct parsed parsed;
         ask(&parsed, i % 2 == 0 ? "/v1/pre-reboot" : "/v1/steady-state", wrong[i].header, wrong[i].body);
         expect_error(&parsed, 400, wrong[i].kind);
@@ -128,7 +128,7 @@ static void fleetlock_is_disabled_by_default(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, "POST /v1/pre-reboot", NULL, "{}");
+    parsed_request(&parsed, "POST /v1/pre-reboot", nullptr, "{}");
     expect_error(&parsed, 404, "not_found");
     parsed_close(&parsed);
 }
@@ -158,5 +158,5 @@ int main(void)
         cmocka_unit_test(fleetlock_is_disabled_by_default),
         cmocka_unit_test(a_refusal_names_the_machine_that_reboots),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -4,7 +4,7 @@
 
 #include "sample.h"
 
-#define COUNT(array) (sizeof(array) / sizeof(array)[0])
+#define COUNT(array) _Countof(array)
 #define FORM         "application/x-www-form-urlencoded"
 #define TEXT         "text/plain; charset=utf-8"
 #define PLUS_ADVICE  "In a form, + stands for a space: write a plus sign as %2B."
@@ -19,7 +19,7 @@ struct sent {
 static void parse(struct parsed *parsed, struct sent sent)
 {
     const struct api_input input = {.method = slice_of("POST"),
-                                    .path = slice_of(sent.path != NULL ? sent.path : "/locks/a"),
+                                    .path = slice_of(sent.path != nullptr ? sent.path : "/locks/a"),
                                     .content_type = slice_of(sent.content_type),
                                     .accept = slice_of(sent.accept),
                                     .body = slice_of(sent.body)};
@@ -153,7 +153,7 @@ static void a_client_can_ask_for_json(void **state)
     for (size_t i = 0; i < COUNT(clients); i++) {
         struct parsed parsed;
         parse(&parsed,
-              (struct sent){NULL, "Application/X-WWW-Form-URLencoded; charset=UTF-8", clients[i].accept, "ttl=60"});
+              (struct sent){nullptr, "Application/X-WWW-Form-URLencoded; charset=UTF-8", clients[i].accept, "ttl=60"});
         if (clients[i].wants_text) {
             assert_string_equal(parsed.answer.content_type, TEXT);
         } else {
@@ -204,7 +204,7 @@ static void a_wrong_form_is_shown_the_right_one(void **state)
         struct parsed parsed;
         parse(&parsed, (struct sent){.content_type = FORM, .body = wrong[i][0]});
         const struct slice line = buffer_slice(&parsed.answer.body);
-        if (parsed.answer.status != 400 || memmem(line.base, line.len, wrong[i][1], strlen(wrong[i][1])) == NULL) {
+        if (parsed.answer.status != 400 || memmem(line.base, line.len, wrong[i][1], strlen(wrong[i][1])) == nullptr) {
             fail_msg("%s: %u %.*s", wrong[i][0], parsed.answer.status, SLICE_PRINT(line));
         }
         parsed_close(&parsed);
@@ -271,5 +271,5 @@ int main(void)
         cmocka_unit_test(a_wrong_form_is_shown_the_right_one),
         cmocka_unit_test(an_outcome_is_one_line_with_its_numbers),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

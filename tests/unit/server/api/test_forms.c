@@ -6,13 +6,13 @@
 
 #include "api/occurrence.h"
 
-#define COUNT(array) (sizeof(array) / sizeof(array)[0])
+#define COUNT(array) _Countof(array)
 #define BOM          "\xef\xbb\xbf"
 
 static void assert_detail(const struct parsed *parsed, const char *part)
 {
     const struct buffer *body = &parsed->answer.body;
-    if (parsed->ok || memmem(body->base, body->len, part, strlen(part)) == NULL) {
+    if (parsed->ok || memmem(body->base, body->len, part, strlen(part)) == nullptr) {
         fail_msg("\"%s\" is missing in: %.*s", part, (int)body->len, (const char *)body->base);
     }
 }
@@ -26,8 +26,8 @@ static void a_bom_is_skipped_in_every_body(void **state)
         char line[128];
         char body[512] = BOM;
         line_of(line, sizeof line, &rows[i]);
-        if (!row_is_fleetlock(&rows[i]) && body_of(body + 3, sizeof body - 3, &rows[i]) != NULL) {
-            assert_taken(line, NULL, body);
+        if (!row_is_fleetlock(&rows[i]) && body_of(body + 3, sizeof body - 3, &rows[i]) != nullptr) {
+            assert_taken(line, nullptr, body);
         }
     }
     struct parsed parsed;
@@ -77,14 +77,14 @@ static void whole_numbers_are_integers(void **state)
                        "{\"holder\":\"\\\"1.5\",\"metadata\":{\"a\":[0.5,7],\"b\":2.0},\"estimated_duration_ms\":%s}",
                        cases[i].json);
         struct parsed parsed;
-        parsed_request(&parsed, ACQUIRE, NULL, body);
+        parsed_request(&parsed, ACQUIRE, nullptr, body);
         assert_true(parsed.ok);
         assert_int_equal(parsed.request.command.acquire.estimate_ms, cases[i].value);
         assert_slice(parsed.request.command.acquire.metadata, "{\"a\":[0.5,7],\"b\":2.0}");
         parsed_close(&parsed);
     }
     struct parsed parsed;
-    parsed_request(&parsed, RENEW_BATCH, NULL,
+    parsed_request(&parsed, RENEW_BATCH, nullptr,
                    "{\"locks\":[{\"schedule_id\":\"a\",\"token\":7.0,\"ttl_ms\":null},"
                    "{\"schedule_id\":\"b\",\"token\":8,\"ttl_ms\":6e4}]}");
     assert_true(parsed.ok);
@@ -112,17 +112,17 @@ static void null_gives_the_default(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, PUT, NULL,
+    parsed_request(&parsed, PUT, nullptr,
                    "{\"slots\":null,\"safety_margin_ms\":null,\"max_ttl_ms\":null,\"max_attempts\":null}");
     const struct policy *policy = &parsed.request.command.put_schedule.policy;
     assert_true(parsed.ok && policy->slots == 1 && policy->max_attempts == 1);
     assert_true(policy->margin_ms == LIMIT_DEFAULT_MARGIN_MS && policy->max_ttl_ms == LIMIT_TTL_MS);
     parsed_close(&parsed);
-    parsed_request(&parsed, ACQUIRE, NULL, "{\"holder\":\"h\",\"ttl_ms\":null,\"occurrence\":null,\"metadata\":null}");
+    parsed_request(&parsed, ACQUIRE, nullptr, "{\"holder\":\"h\",\"ttl_ms\":null,\"occurrence\":null,\"metadata\":null}");
     const struct acquire_command *acquire = &parsed.request.command.acquire;
     assert_true(parsed.ok && !acquire->has_ttl);
-    assert_slice(acquire->occurrence, NULL);
-    assert_slice(acquire->metadata, NULL);
+    assert_slice(acquire->occurrence, nullptr);
+    assert_slice(acquire->metadata, nullptr);
     parsed_close(&parsed);
 }
 
@@ -135,32 +135,32 @@ static void an_unknown_name_gets_a_suggestion(void **state)
         const char *body;
         const char *detail;
     } cases[] = {
-        {ACQUIRE, NULL, "{\"ttl\":1}", "mean ttl_ms, in milliseconds?"},
-        {ACQUIRE, NULL, "{\"ttlMs\":1}", "mean ttl_ms,"},
-        {ACQUIRE, NULL, "{\"TTL_SECONDS\":1}", "mean ttl_ms,"},
-        {ACQUIRE, NULL, "{\"wait\":1}", "mean wait_ms,"},
-        {ACQUIRE, NULL, "{\"estimate_ms\":1}", "mean estimated_duration_ms,"},
-        {ACQUIRE, NULL, "{\"estimatedDurationMs\":1}", "mean estimated_duration_ms,"},
-        {ACQUIRE, NULL, "{\"occurrenze\":1}", "mean occurrence?"},
-        {ACQUIRE, NULL, "{\"hodler\":1}", "mean holder?"},
-        {ACQUIRE, NULL, "{\"owner\":1}",
+        {ACQUIRE, nullptr, "{\"ttl\":1}", "mean ttl_ms, in milliseconds?"},
+        {ACQUIRE, nullptr, "{\"ttlMs\":1}", "mean ttl_ms,"},
+        {ACQUIRE, nullptr, "{\"TTL_SECONDS\":1}", "mean ttl_ms,"},
+        {ACQUIRE, nullptr, "{\"wait\":1}", "mean wait_ms,"},
+        {ACQUIRE, nullptr, "{\"estimate_ms\":1}", "mean estimated_duration_ms,"},
+        {ACQUIRE, nullptr, "{\"estimatedDurationMs\":1}", "mean estimated_duration_ms,"},
+        {ACQUIRE, nullptr, "{\"occurrenze\":1}", "mean occurrence?"},
+        {ACQUIRE, nullptr, "{\"hodler\":1}", "mean holder?"},
+        {ACQUIRE, nullptr, "{\"owner\":1}",
          "accepts holder, ttl_ms, estimated_duration_ms, occurrence, metadata, timetable, constraints, stage, "
          "decline, message, reruns, release, overlap, skip_overlap, start_within_ms, provisional, wait_ms, standby."},
-        {PUT, NULL, "{\"margin\":1}", "mean safety_margin_ms,"},
-        {PUT, NULL, "{\"ttl_ms\":1}", "mean max_ttl_ms,"},
-        {PUT, NULL, "{\"\":1}", "expected_every_ms, description."},
-        {RENEW_BATCH, NULL, "{\"locks\":[{\"scheduleId\":1}]}", "mean schedule_id?"},
-        {"GET /locks", "Limit=1", NULL, "mean limit?"},
-        {"GET /events", "schedule_id=a", NULL, "mean schedule?"},
-        {"GET /locks/a", "stale=true", NULL, "accepts consistency."},
-        {"GET /metrics", "verbose=1", NULL, "accepts none."},
-        {ACQUIRE, "ttl=1h", NULL, "send -d ttl=1h."},
-        {"GET /locks/a", "ttl=1h", NULL, "send -d ttl=1h."},
+        {PUT, nullptr, "{\"margin\":1}", "mean safety_margin_ms,"},
+        {PUT, nullptr, "{\"ttl_ms\":1}", "mean max_ttl_ms,"},
+        {PUT, nullptr, "{\"\":1}", "expected_every_ms, description."},
+        {RENEW_BATCH, nullptr, "{\"locks\":[{\"scheduleId\":1}]}", "mean schedule_id?"},
+        {"GET /locks", "Limit=1", nullptr, "mean limit?"},
+        {"GET /events", "schedule_id=a", nullptr, "mean schedule?"},
+        {"GET /locks/a", "stale=true", nullptr, "accepts consistency."},
+        {"GET /metrics", "verbose=1", nullptr, "accepts none."},
+        {ACQUIRE, "ttl=1h", nullptr, "send -d ttl=1h."},
+        {"GET /locks/a", "ttl=1h", nullptr, "send -d ttl=1h."},
     };
     for (size_t i = 0; i < COUNT(cases); i++) {
         struct parsed parsed;
         parsed_request(&parsed, cases[i].line, cases[i].query, cases[i].body);
-        assert_problem(&parsed.answer, 400, "unknown_field", NULL);
+        assert_problem(&parsed.answer, 400, "unknown_field", nullptr);
         assert_detail(&parsed, cases[i].detail);
         parsed_close(&parsed);
     }
@@ -170,7 +170,7 @@ static void an_acquire_without_a_body_is_shown_a_form(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, ACQUIRE, NULL, "");
+    parsed_request(&parsed, ACQUIRE, nullptr, "");
     assert_problem(&parsed.answer, 400, "malformed_json", "body");
     assert_detail(&parsed, "send -d ttl=1h.");
     parsed_close(&parsed);
@@ -184,7 +184,7 @@ static void only_an_instant_may_have_spaces(void **state)
         char body[256];
         struct parsed parsed;
         body_with(body, sizeof body, ACQUIRE, "occurrence", same[i]);
-        parsed_request(&parsed, ACQUIRE, NULL, body);
+        parsed_request(&parsed, ACQUIRE, nullptr, body);
         assert_true(parsed.ok);
         assert_slice(parsed.request.command.acquire.occurrence, "2026-12-25T04:00:00+0100");
         parsed_close(&parsed);
@@ -208,7 +208,7 @@ static void periods_expand_to_their_start(void **state)
                  {"@hour", "2026-12-25T03:00:00.000Z", 3600},
                  {"@day", "2026-12-25T00:00:00.000Z", 86400},
                  {"@days", "@days", 0},
-                 {NULL, NULL, 0}};
+                 {nullptr, nullptr, 0}};
     for (size_t i = 0; i < COUNT(cases); i++) {
         char text[API_OCCURRENCE_TEXT_BYTES];
         struct slice occurrence = slice_of(cases[i].given);
@@ -230,5 +230,5 @@ int main(void)
         cmocka_unit_test(only_an_instant_may_have_spaces),
         cmocka_unit_test(periods_expand_to_their_start),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -8,27 +8,27 @@ static void a_group_has_a_name_and_slots(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, "PUT /groups/db%3a1", NULL, "{\"slots\":10000}");
+    parsed_request(&parsed, "PUT /groups/db%3a1", nullptr, "{\"slots\":10000}");
     assert_true(parsed.ok);
     assert_int_equal(parsed.request.command.kind, COMMAND_PUT_GROUP);
     assert_slice(parsed.request.command.put_group.name, "db:1");
     assert_int_equal(parsed.request.command.put_group.slots, LIMIT_GROUP_SLOTS);
     assert_slice(parsed.request.name, "db:1");
-    assert_slice(parsed.request.schedule_id, NULL);
+    assert_slice(parsed.request.schedule_id, nullptr);
     parsed_close(&parsed);
-    parsed_request(&parsed, "DELETE /groups/db", NULL, NULL);
+    parsed_request(&parsed, "DELETE /groups/db", nullptr, nullptr);
     assert_true(parsed.ok);
     assert_int_equal(parsed.request.command.kind, COMMAND_DELETE_GROUP);
     assert_slice(parsed.request.command.delete_group.name, "db");
     parsed_close(&parsed);
-    assert_refused(PUT_GROUP, NULL, "{}", 400, "invalid_field", "slots");
+    assert_refused(PUT_GROUP, nullptr, "{}", 400, "invalid_field", "slots");
 }
 
 static void a_freeze_says_who_why_and_how_long(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, "PUT /freezes/db-%2A", NULL,
+    parsed_request(&parsed, "PUT /freezes/db-%2A", nullptr,
                    "{\"ttl_ms\":31536000000,\"actor\":\"kim\",\"reason\":\"gr\\u00fc\xc3\x9f\"}");
     assert_true(parsed.ok);
     const struct put_freeze_command *freeze = &parsed.request.command.put_freeze;
@@ -38,14 +38,14 @@ static void a_freeze_says_who_why_and_how_long(void **state)
     assert_slice(freeze->reason, "gr\xc3\xbc\xc3\x9f");
     assert_int_equal(freeze->ttl_ms, LIMIT_FREEZE_MS);
     parsed_close(&parsed);
-    parsed_request(&parsed, "DELETE /freezes/*", NULL, NULL);
+    parsed_request(&parsed, "DELETE /freezes/*", nullptr, nullptr);
     assert_true(parsed.ok);
     assert_int_equal(parsed.request.command.kind, COMMAND_DELETE_FREEZE);
     assert_slice(parsed.request.command.delete_freeze.scope, "*");
     parsed_close(&parsed);
-    assert_refused(PUT_FREEZE, NULL, "{}", 400, "invalid_field", "reason");
-    assert_refused(PUT_FREEZE, NULL, "{\"reason\":\"r\",\"ttl_ms\":1}", 400, "invalid_field", "actor");
-    assert_refused(PUT_FREEZE, NULL, "{\"reason\":\"r\",\"actor\":\"a\"}", 400, "invalid_field", "ttl_ms");
+    assert_refused(PUT_FREEZE, nullptr, "{}", 400, "invalid_field", "reason");
+    assert_refused(PUT_FREEZE, nullptr, "{\"reason\":\"r\",\"ttl_ms\":1}", 400, "invalid_field", "actor");
+    assert_refused(PUT_FREEZE, nullptr, "{\"reason\":\"r\",\"actor\":\"a\"}", 400, "invalid_field", "ttl_ms");
 }
 
 static void assert_names(const char *path, const char *field, const char *const *right, size_t n_right,
@@ -54,19 +54,19 @@ static void assert_names(const char *path, const char *field, const char *const 
     char line[512];
     for (size_t i = 0; i < n_right; i++) {
         (void)snprintf(line, sizeof line, "GET %s%s", path, right[i]);
-        assert_taken(line, NULL, NULL);
+        assert_taken(line, nullptr, nullptr);
     }
     for (size_t i = 0; i < n_wrong; i++) {
         (void)snprintf(line, sizeof line, "GET %s%s", path, wrong[i]);
-        assert_refused(line, NULL, NULL, 400, "invalid_name", field);
+        assert_refused(line, nullptr, nullptr, 400, "invalid_name", field);
     }
     int at = snprintf(line, sizeof line, "GET %s", path);
     memset(line + at, 'a', LIMIT_NAME_BYTES + 1);
     line[at + LIMIT_NAME_BYTES] = 0;
-    assert_taken(line, NULL, NULL);
+    assert_taken(line, nullptr, nullptr);
     line[at + LIMIT_NAME_BYTES] = 'a';
     line[at + LIMIT_NAME_BYTES + 1] = 0;
-    assert_refused(line, NULL, NULL, 400, "invalid_name", field);
+    assert_refused(line, nullptr, nullptr, 400, "invalid_name", field);
 }
 
 static void a_group_is_named_like_a_schedule(void **state)
@@ -75,7 +75,7 @@ static void a_group_is_named_like_a_schedule(void **state)
     static const char *const right[] = {"a", "9", "A.b_c:d@e~f-0", "a%2Eb", "%61"};
     static const char *const wrong[] = {".a",   "*",  "a*",  "-a",   "a%",   "a%zz",     "a%2F",
                                         "a%20", "a+", "%00", "a%00", "a%ff", "\xc3\xa4", "~"};
-    assert_names("/groups/", "name", right, sizeof right / sizeof right[0], wrong, sizeof wrong / sizeof wrong[0]);
+    assert_names("/groups/", "name", right, _Countof(right), wrong, _Countof(wrong));
 }
 
 static void a_scope_is_a_star_an_id_or_a_prefix(void **state)
@@ -84,31 +84,31 @@ static void a_scope_is_a_star_an_id_or_a_prefix(void **state)
     static const char *const right[] = {"*", "%2A", "%2a", "a", "a*", "a%2a", "db-*", "A.b_c:d@e~f-*", "9*"};
     static const char *const wrong[] = {"**",  "a**",   "*a",      "a*b",       ".*", "-*",  ".a", "a%20*", "a%00*",
                                         "%00", "a*%00", "a%2A%2A", "\xc3\xa4*", "a%", "a*%", "?",  "a?",    "a%2F*"};
-    assert_names("/freezes/", "scope", right, sizeof right / sizeof right[0], wrong, sizeof wrong / sizeof wrong[0]);
+    assert_names("/freezes/", "scope", right, _Countof(right), wrong, _Countof(wrong));
     /* The * counts towards the length limit. */
     char line[512] = "GET /freezes/";
     size_t at = strlen(line);
     memset(line + at, 'a', LIMIT_NAME_BYTES);
     line[at + LIMIT_NAME_BYTES - 1] = '*';
-    assert_taken(line, NULL, NULL);
+    assert_taken(line, nullptr, nullptr);
     memcpy(line + at + LIMIT_NAME_BYTES - 1, "a*", 3);
-    assert_refused(line, NULL, NULL, 400, "invalid_name", "scope");
+    assert_refused(line, nullptr, nullptr, 400, "invalid_name", "scope");
 }
 
 static void a_policy_may_name_a_group_and_say_how_often(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, PUT, NULL, "{\"group\":\"db:1\",\"expected_every_ms\":9007199254740991}");
+    parsed_request(&parsed, PUT, nullptr, "{\"group\":\"db:1\",\"expected_every_ms\":9007199254740991}");
     assert_true(parsed.ok);
     assert_slice(parsed.request.command.put_schedule.policy.group, "db:1");
     assert_int_equal(parsed.request.command.put_schedule.policy.expected_every_ms, LIMIT_NUMBER_MAX);
     parsed_close(&parsed);
     static const char *const without[] = {"{}", "{\"group\":null,\"expected_every_ms\":null}"};
     for (size_t i = 0; i < 2; i++) {
-        parsed_request(&parsed, PUT, NULL, without[i]);
+        parsed_request(&parsed, PUT, nullptr, without[i]);
         assert_true(parsed.ok);
-        assert_slice(parsed.request.command.put_schedule.policy.group, NULL);
+        assert_slice(parsed.request.command.put_schedule.policy.group, nullptr);
         assert_int_equal(parsed.request.command.put_schedule.policy.expected_every_ms, 0);
         parsed_close(&parsed);
     }
@@ -167,7 +167,7 @@ static void what_is_missing_is_not_found(void **state)
                  "active ones.\"}"},
     };
     const struct outcome outcome = {.code = OUTCOME_NOT_FOUND};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct api_request get = cases[i].get;
         struct api_request delete = cases[i].delete;
         get.schedule_id = delete.schedule_id = i == 0 ? slice_of("db") : (struct slice){0};
@@ -266,7 +266,7 @@ static void the_refusal_for_a_group_in_use_counts_its_policies_and_locks(void **
         {1, 0, "wait until the locks that occupy its slots (1) have ended, then delete it."},
     };
     const struct api_request request = {.route = API_GROUP_DELETE, .command = {.kind = COMMAND_DELETE_GROUP}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct outcome outcome = {.code = OUTCOME_GROUP_IN_USE, .has_group = true, .group = full_group()};
         outcome.group.held = cases[i].held;
         outcome.group.schedules = cases[i].schedules;
@@ -296,5 +296,5 @@ int main(void)
         cmocka_unit_test(a_policy_of_an_unknown_group_says_what_to_do),
         cmocka_unit_test(the_refusal_for_a_group_in_use_counts_its_policies_and_locks),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

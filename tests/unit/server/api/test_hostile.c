@@ -40,14 +40,14 @@ static void what_is_not_json_is_malformed(void **state)
         "/**/{\"holder\":\"h\"}",
         "{\"holder\":\"h\"}//",
     };
-    for (size_t i = 0; i < sizeof bodies / sizeof bodies[0]; i++) {
-        assert_refused(ACQUIRE, NULL, bodies[i], 400, "malformed_json", "body");
-        assert_refused(RENEW, NULL, bodies[i], 400, "malformed_json", "body");
-        assert_refused(REVOKE, NULL, bodies[i], 400, "malformed_json", "body");
-        assert_refused(PUT, NULL, bodies[i], 400, "malformed_json", "body");
-        assert_refused(RENEW_BATCH, NULL, bodies[i], 400, "malformed_json", "body");
-        assert_refused(PUT_GROUP, NULL, bodies[i], 400, "malformed_json", "body");
-        assert_refused(PUT_FREEZE, NULL, bodies[i], 400, "malformed_json", "body");
+    for (size_t i = 0; i < _Countof(bodies); i++) {
+        assert_refused(ACQUIRE, nullptr, bodies[i], 400, "malformed_json", "body");
+        assert_refused(RENEW, nullptr, bodies[i], 400, "malformed_json", "body");
+        assert_refused(REVOKE, nullptr, bodies[i], 400, "malformed_json", "body");
+        assert_refused(PUT, nullptr, bodies[i], 400, "malformed_json", "body");
+        assert_refused(RENEW_BATCH, nullptr, bodies[i], 400, "malformed_json", "body");
+        assert_refused(PUT_GROUP, nullptr, bodies[i], 400, "malformed_json", "body");
+        assert_refused(PUT_FREEZE, nullptr, bodies[i], 400, "malformed_json", "body");
     }
 }
 
@@ -135,32 +135,32 @@ static void a_key_given_twice_names_the_field_around_it(void **state)
         {"[1,{\"a\":1,\"a\":2}]", "body"},
         {"[{\"a\":[2,3]},\"x\",{\"a\":1,\"a\":2}]", "body"},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        assert_refused(ACQUIRE, NULL, cases[i].body, 400, "invalid_field", cases[i].field);
+    for (size_t i = 0; i < _Countof(cases); i++) {
+        assert_refused(ACQUIRE, nullptr, cases[i].body, 400, "invalid_field", cases[i].field);
     }
 }
 
 static void a_huge_number_is_named_wherever_it_is(void **state)
 {
     (void)state;
-    assert_refused(ACQUIRE, NULL, "{\"holder\":\"h\",\"metadata\":{\"a\":[{\"b\":9223372036854775808}]},\"ttl_ms\":1}",
+    assert_refused(ACQUIRE, nullptr, "{\"holder\":\"h\",\"metadata\":{\"a\":[{\"b\":9223372036854775808}]},\"ttl_ms\":1}",
                    400, "invalid_field", "metadata");
-    assert_refused(ACQUIRE, NULL, "{\"holder\":18446744073709551616}", 400, "invalid_field", "holder");
-    assert_refused(ACQUIRE, NULL, "[9223372036854775808]", 400, "invalid_field", "body");
-    assert_refused(ACQUIRE, NULL, "{\"holder\":\"h\",\"ttl_ms\":1e400}", 400, "invalid_field", "ttl_ms");
-    assert_refused(ACQUIRE, NULL, "{\"metadata\":{\"a\":-1e400},\"holder\":\"h\"}", 400, "invalid_field", "metadata");
+    assert_refused(ACQUIRE, nullptr, "{\"holder\":18446744073709551616}", 400, "invalid_field", "holder");
+    assert_refused(ACQUIRE, nullptr, "[9223372036854775808]", 400, "invalid_field", "body");
+    assert_refused(ACQUIRE, nullptr, "{\"holder\":\"h\",\"ttl_ms\":1e400}", 400, "invalid_field", "ttl_ms");
+    assert_refused(ACQUIRE, nullptr, "{\"metadata\":{\"a\":-1e400},\"holder\":\"h\"}", 400, "invalid_field", "metadata");
 }
 
 /* JSON can encode NUL as \u0000, but the API allows it in no string. */
 static void a_zero_character_is_named_wherever_it_is(void **state)
 {
     (void)state;
-    assert_refused(ACQUIRE, NULL, "{\"holder\":\"a\\u0000b\"}", 400, "invalid_field", "holder");
-    assert_refused(ACQUIRE, NULL, "{\"metadata\":{\"a\":[\"\\u0000\"]},\"holder\":\"h\"}", 400, "invalid_field",
+    assert_refused(ACQUIRE, nullptr, "{\"holder\":\"a\\u0000b\"}", 400, "invalid_field", "holder");
+    assert_refused(ACQUIRE, nullptr, "{\"metadata\":{\"a\":[\"\\u0000\"]},\"holder\":\"h\"}", 400, "invalid_field",
                    "metadata");
-    assert_refused(ACQUIRE, NULL, "{\"metadata\":{\"\\u0000\":1},\"holder\":\"h\"}", 400, "invalid_field", "metadata");
-    assert_refused(ACQUIRE, NULL, "{\"hol\\u0000der\":\"h\"}", 400, "invalid_field", "hol\\u0000der");
-    assert_refused(ACQUIRE, NULL, "[\"\\u0000\"]", 400, "invalid_field", "body");
+    assert_refused(ACQUIRE, nullptr, "{\"metadata\":{\"\\u0000\":1},\"holder\":\"h\"}", 400, "invalid_field", "metadata");
+    assert_refused(ACQUIRE, nullptr, "{\"hol\\u0000der\":\"h\"}", 400, "invalid_field", "hol\\u0000der");
+    assert_refused(ACQUIRE, nullptr, "[\"\\u0000\"]", 400, "invalid_field", "body");
 }
 
 static void random_bytes_never_crash(void **state)
@@ -221,7 +221,7 @@ static void random_damage_never_crashes(void **state)
     };
     uint64_t seed = 0x2545f4914f6cdd1du;
     for (size_t round = 0; round < 60000; round++) {
-        size_t i = round % (sizeof requests / sizeof requests[0]);
+        size_t i = round % _Countof(requests);
         uint8_t bytes[512];
         size_t len = strlen(requests[i].body);
         memcpy(bytes, requests[i].body, len);
@@ -278,5 +278,5 @@ int main(void)
         cmocka_unit_test(a_huge_number_is_named_wherever_it_is),
         cmocka_unit_test(a_zero_character_is_named_wherever_it_is),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -10,7 +10,7 @@
 
 static void assert_body_has(const struct api_answer *answer, const char *text)
 {
-    if (memmem(answer->body.base, answer->body.len, text, strlen(text)) == NULL) {
+    if (memmem(answer->body.base, answer->body.len, text, strlen(text)) == nullptr) {
         fail_msg("expected %s in %.*s", text, SLICE_PRINT(buffer_slice(&answer->body)));
     }
 }
@@ -19,7 +19,7 @@ static void a_full_heartbeat_is_sorted_and_narrowed(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, HEARTBEAT, NULL,
+    parsed_request(&parsed, HEARTBEAT, nullptr,
                    WHO
                    "\"jobs\":[\"web.b\",\"db.a\",\"web.a\",\"web.b\"],\"cannot_start\":[{\"id\":\"db.a\",\"message\":"
                    "\"m\"},{\"id\":\"web.b\",\"message\":\"no\\nsuch file\"}]}");
@@ -43,11 +43,11 @@ static void a_heartbeat_has_one_of_two_forms(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, HEARTBEAT, NULL, WHO "\"revision\":\"f123456789abcde0\",\"stopping\":true}");
+    parsed_request(&parsed, HEARTBEAT, nullptr, WHO "\"revision\":\"f123456789abcde0\",\"stopping\":true}");
     assert_true(parsed.ok && parsed.request.command.heartbeat.is_stopping);
     assert_int_equal(parsed.request.command.heartbeat.revision, 0xf123456789abcde0);
     parsed_close(&parsed);
-    assert_taken(HEARTBEAT, NULL, WHO "\"jobs\":[]}");
+    assert_taken(HEARTBEAT, nullptr, WHO "\"jobs\":[]}");
 
     static const char *const wrong[][2] = {
         {WHO "\"version\":\"1\"}", "jobs"},
@@ -65,8 +65,8 @@ static void a_heartbeat_has_one_of_two_forms(void **state)
         {WHO "\"jobs\":[\"a\"],\"cannot_start\":[\"a\"]}", "cannot_start[0]"},
         {WHO "\"jobs\":[\"a\"],\"cannot_start\":[{\"id\":\"a\"}]}", "cannot_start[0].message"},
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
-        assert_refused(HEARTBEAT, NULL, wrong[i][0], 400, "invalid_field", wrong[i][1]);
+    for (size_t i = 0; i < _Countof(wrong); i++) {
+        assert_refused(HEARTBEAT, nullptr, wrong[i][0], 400, "invalid_field", wrong[i][1]);
     }
 }
 
@@ -84,10 +84,10 @@ static void assert_report(unsigned n, int width, unsigned n_problems, const char
         buffer_printf(&body, "%s{\"id\":\"%0*u\",\"message\":\"m\"}", i == 0 ? "" : ",", width, i);
     }
     buffer_append(&body, "]}", 3);
-    if (field == NULL) {
-        assert_taken(HEARTBEAT, NULL, (const char *)body.base);
+    if (field == nullptr) {
+        assert_taken(HEARTBEAT, nullptr, (const char *)body.base);
     } else {
-        assert_refused(HEARTBEAT, NULL, (const char *)body.base, 400, "invalid_field", field);
+        assert_refused(HEARTBEAT, nullptr, (const char *)body.base, 400, "invalid_field", field);
     }
     buffer_close(&body);
 }
@@ -95,11 +95,11 @@ static void assert_report(unsigned n, int width, unsigned n_problems, const char
 static void a_report_is_within_its_limits(void **state)
 {
     (void)state;
-    _Static_assert(LIMIT_AGENT_JOBS_BYTES == 4096 * 100 && LIMIT_AGENT_FORGET_MS == 31536000000, "as written below");
-    assert_report(LIMIT_AGENT_JOBS, 5, LIMIT_CANNOT_START, NULL);
+    static_assert(LIMIT_AGENT_JOBS_BYTES == 4096 * 100 && LIMIT_AGENT_FORGET_MS == 31536000000, "as written below");
+    assert_report(LIMIT_AGENT_JOBS, 5, LIMIT_CANNOT_START, nullptr);
     assert_report(LIMIT_AGENT_JOBS + 1, 5, 0, "jobs");
     assert_report(20, 5, LIMIT_CANNOT_START + 1, "cannot_start");
-    assert_report(4096, 99, 0, NULL);
+    assert_report(4096, 99, 0, nullptr);
     assert_report(4097, 99, 0, "jobs");
     assert_value_taken(HEARTBEAT, "forget_after_ms", "31536000000");
     assert_value_refused(HEARTBEAT, "forget_after_ms", "31536000001");
@@ -115,29 +115,29 @@ static void a_notifier_state_needs_a_token_and_is_limited(void **state)
 {
     (void)state;
     static char body[LIMIT_NOTIFIER_BYTES + 64];
-    assert_taken("PUT /notifiers/a", NULL, NULL);
-    assert_taken("PUT /notifiers/a", NULL, "{\"token\":1,\"state\":\"\"}");
-    assert_refused("PUT /notifiers/a", NULL, "{\"token\":1}", 400, "invalid_field", "state");
-    assert_refused("PUT /notifiers/a", NULL, "{\"state\":\"\"}", 400, "invalid_field", "token");
+    assert_taken("PUT /notifiers/a", nullptr, nullptr);
+    assert_taken("PUT /notifiers/a", nullptr, "{\"token\":1,\"state\":\"\"}");
+    assert_refused("PUT /notifiers/a", nullptr, "{\"token\":1}", 400, "invalid_field", "state");
+    assert_refused("PUT /notifiers/a", nullptr, "{\"state\":\"\"}", 400, "invalid_field", "token");
     (void)snprintf(body, sizeof body, "{\"token\":1,\"state\":\"%0*d\"}", (int)LIMIT_NOTIFIER_BYTES, 0);
-    assert_taken("PUT /notifiers/a", NULL, body);
+    assert_taken("PUT /notifiers/a", nullptr, body);
     (void)snprintf(body, sizeof body, "{\"token\":1,\"state\":\"%0*d\"}", (int)LIMIT_NOTIFIER_BYTES + 1, 0);
-    assert_refused("PUT /notifiers/a", NULL, body, 400, "invalid_field", "state");
+    assert_refused("PUT /notifiers/a", nullptr, body, 400, "invalid_field", "state");
 }
 
 static void a_host_is_any_holder_name(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, "PUT /hosts/-ns%2Fpod%25/drain", NULL, NULL);
+    parsed_request(&parsed, "PUT /hosts/-ns%2Fpod%25/drain", nullptr, nullptr);
     assert_true(parsed.ok);
     assert_slice(parsed.request.command.put_drain.host, "-ns/pod%");
     parsed_close(&parsed);
-    assert_refused("GET /hosts/a%20b", NULL, NULL, 400, "invalid_name", "host");
-    assert_taken("GET /hosts", "after=-ns/pod", NULL);
-    assert_refused("GET /hosts", "state=up,gone", NULL, 400, "invalid_field", "state");
-    assert_refused("GET /hosts", "changed_since=yesterday", NULL, 400, "invalid_field", "changed_since");
-    assert_refused("DELETE /schedules/a/timetable", "agent=main", NULL, 400, "invalid_field", "agent");
+    assert_refused("GET /hosts/a%20b", nullptr, nullptr, 400, "invalid_name", "host");
+    assert_taken("GET /hosts", "after=-ns/pod", nullptr);
+    assert_refused("GET /hosts", "state=up,gone", nullptr, 400, "invalid_field", "state");
+    assert_refused("GET /hosts", "changed_since=yesterday", nullptr, 400, "invalid_field", "changed_since");
+    assert_refused("DELETE /schedules/a/timetable", "agent=main", nullptr, 400, "invalid_field", "agent");
 }
 
 static void each_limit_of_agents_has_its_own_advice(void **state)
@@ -149,14 +149,14 @@ static void each_limit_of_agents_has_its_own_advice(void **state)
                                            {"max_host_agents", "(max_host_agents=0)"},
                                            {"max_listed_jobs", "(max_listed_jobs=0)"},
                                            {"jobs", "maximum of 1000000 jobs"},
-                                           {NULL, "disk reserve"}};
+                                           {nullptr, "disk reserve"}};
     const struct api_request request = {.route = API_HEARTBEAT,
                                         .command = {.kind = COMMAND_HEARTBEAT, .heartbeat.max_agents = 3}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct api_answer answer;
         api_answer_init(&answer);
         api_render_outcome(&request, &(struct outcome){.code = OUTCOME_CAPACITY, .field = cases[i][0]}, &answer);
-        assert_problem(&answer, 507, "capacity", NULL);
+        assert_problem(&answer, 507, "capacity", nullptr);
         assert_body_has(&answer, cases[i][1]);
         api_answer_close(&answer);
     }
@@ -186,5 +186,5 @@ int main(void)
         cmocka_unit_test(each_limit_of_agents_has_its_own_advice),
         cmocka_unit_test(only_a_timetable_that_lapsed_is_unused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -30,7 +30,7 @@ static void any_bytes_are_escaped_into_one_line(void **state)
 {
     (void)state;
     const struct slice odd = {.base = (const uint8_t *)"a\"\\\n\x01\0\xff", .len = 7};
-    const struct log_field fields[] = {LOG_SLICE("odd", odd), LOG_TEXT("utf8", "\xe2\x80\x94"), LOG_TEXT("none", NULL),
+    const struct log_field fields[] = {LOG_SLICE("odd", odd), LOG_TEXT("utf8", "\xe2\x80\x94"), LOG_TEXT("none", nullptr),
                                        LOG_U64("most", UINT64_MAX), LOG_I64("least", INT64_MIN)};
     const struct log_record record = {
         .level = LOG_LEVEL_DEBUG, .message = slice_of("m"), .fields = fields, .n_fields = 5};
@@ -59,5 +59,5 @@ int main(void)
         cmocka_unit_test(any_bytes_are_escaped_into_one_line),
         cmocka_unit_test(the_log_can_render_with_it),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

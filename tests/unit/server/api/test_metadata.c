@@ -8,7 +8,7 @@ static void metadata_is_an_object_of_at_most_one_kib(void **state)
 {
     (void)state;
     static const char *const wrong[] = {"[]", "\"a\"", "1", "true"};
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         assert_value_refused(ACQUIRE, "metadata", wrong[i]);
     }
     assert_value_taken(ACQUIRE, "metadata", "{}");
@@ -39,11 +39,11 @@ static void metadata_is_kept_compact_sorted_and_exact(void **state)
         {"{\"n\":9223372036854775807,\"m\":-5}", "{\"m\":-5,\"n\":9223372036854775807}"},
         {"{\"s\":\"\\u00e4\\/\\n\\u20ac\\ud83d\\ude00\"}", "{\"s\":\"\xc3\xa4/\\n\xe2\x82\xac\xf0\x9f\x98\x80\"}"},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char body[512];
         body_with(body, sizeof body, ACQUIRE, "metadata", cases[i].sent);
         struct parsed parsed;
-        parsed_request(&parsed, ACQUIRE, NULL, body);
+        parsed_request(&parsed, ACQUIRE, nullptr, body);
         assert_true(parsed.ok);
         assert_slice(parsed.request.command.acquire.metadata, cases[i].kept);
         parsed_close(&parsed);
@@ -75,5 +75,5 @@ int main(void)
         cmocka_unit_test(metadata_is_kept_compact_sorted_and_exact),
         cmocka_unit_test(metadata_is_nested_to_a_bound),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

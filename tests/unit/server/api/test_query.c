@@ -15,7 +15,7 @@ static void release_takes_its_token_and_outcome_from_the_query(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, RELEASE, "outcome=failed&token=9007199254740991", NULL);
+    parsed_request(&parsed, RELEASE, "outcome=failed&token=9007199254740991", nullptr);
     assert_true(parsed.ok);
     assert_int_equal(parsed.request.command.kind, COMMAND_RELEASE);
     assert_int_equal(parsed.request.command.release.token, LIMIT_NUMBER_MAX);
@@ -23,13 +23,13 @@ static void release_takes_its_token_and_outcome_from_the_query(void **state)
     assert_int_equal(parsed.request.command.release.outcome, RUN_FAILED);
     assert_slice(parsed.request.command.release.schedule_id, "a");
     parsed_close(&parsed);
-    parsed_request(&parsed, RELEASE, "token=1", NULL);
+    parsed_request(&parsed, RELEASE, "token=1", nullptr);
     assert_true(parsed.ok);
     assert_true(parsed.request.command.release.has_outcome);
     assert_int_equal(parsed.request.command.release.outcome, RUN_ENDED);
     parsed_close(&parsed);
-    assert_taken(RELEASE, "token=1&outcome=succeeded", NULL);
-    assert_taken(RELEASE, "token=1&outcome=abandoned", NULL);
+    assert_taken(RELEASE, "token=1&outcome=succeeded", nullptr);
+    assert_taken(RELEASE, "token=1&outcome=abandoned", nullptr);
 }
 
 /* Asserts that each value is rejected for the parameter `name`. `before` is the start of the query. */
@@ -39,7 +39,7 @@ static void assert_values_refused(const char *line, const char *before, const ch
     for (size_t i = 0; i < n; i++) {
         char query[512];
         assert_true(snprintf(query, sizeof query, "%s%s%s", before, name, values[i]) < (int)sizeof query);
-        assert_refused(line, query, NULL, 400, "invalid_field", name);
+        assert_refused(line, query, nullptr, 400, "invalid_field", name);
     }
 }
 
@@ -65,24 +65,24 @@ static void integers_are_decimal_and_within_their_bounds(void **state)
                                         "=1\x7f",
                                         "=18446744073709551617",
                                         "=00000000000000001"};
-    size_t n = sizeof wrong / sizeof wrong[0];
+    size_t n = _Countof(wrong);
     assert_values_refused(RELEASE, "", "token", wrong, n);
     assert_values_refused(LOCKS, "", "limit", wrong, n);
     assert_values_refused(SCHEDULES, "", "limit", wrong, n);
     assert_values_refused(GROUPS, "", "limit", wrong, n);
     assert_values_refused(FREEZES, "", "limit", wrong, n);
     assert_values_refused(RUNS, "", "limit", wrong, n);
-    assert_refused(RELEASE, "outcome=failed", NULL, 400, "invalid_field", "token");
-    assert_refused(RELEASE, NULL, NULL, 400, "invalid_field", "token");
-    assert_refused(LOCKS, "limit=1001", NULL, 400, "invalid_field", "limit");
+    assert_refused(RELEASE, "outcome=failed", nullptr, 400, "invalid_field", "token");
+    assert_refused(RELEASE, nullptr, nullptr, 400, "invalid_field", "token");
+    assert_refused(LOCKS, "limit=1001", nullptr, 400, "invalid_field", "limit");
     static const char *const lines[] = {LOCKS, SCHEDULES, RUNS, GROUPS, FREEZES};
-    for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
+    for (size_t i = 0; i < _Countof(lines); i++) {
         static const size_t right[] = {1, 10, 999, LIMIT_LIST};
-        for (size_t j = 0; j < sizeof right / sizeof right[0]; j++) {
+        for (size_t j = 0; j < _Countof(right); j++) {
             char query[32];
             (void)snprintf(query, sizeof query, "limit=%zu", right[j]);
             struct parsed parsed;
-            parsed_request(&parsed, lines[i], query, NULL);
+            parsed_request(&parsed, lines[i], query, nullptr);
             assert_true(parsed.ok);
             assert_int_equal(parsed.request.list.limit, right[j]);
             parsed_close(&parsed);
@@ -94,7 +94,7 @@ static void words_are_exact(void **state)
 {
     (void)state;
     static const char *const outcomes[] = {"=running", "=expired", "=revoked", "=Failed", "=", "", "=failed "};
-    assert_values_refused(RELEASE, "token=1&", "outcome", outcomes, sizeof outcomes / sizeof outcomes[0]);
+    assert_values_refused(RELEASE, "token=1&", "outcome", outcomes, _Countof(outcomes));
     static const char *const consistencies[] = {"=strong", "", "=", "=Stale", "=stale ", "=linearizable"};
     size_t n;
     const struct api_route_row *rows = api_route_rows(&n);
@@ -103,7 +103,7 @@ static void words_are_exact(void **state)
         line_of(line, sizeof line, &rows[i]);
         if (rows[i].kind == API_KIND_READ) {
             assert_values_refused(line, "", "consistency", consistencies,
-                                  sizeof consistencies / sizeof consistencies[0]);
+                                  _Countof(consistencies));
         }
     }
 }
@@ -124,15 +124,15 @@ static void every_read_can_be_stale(void **state)
         line_of(line, sizeof line, &rows[i]);
         if (rows[i].kind != API_KIND_READ) {
             if (strcmp(rows[i].method, "GET") == 0 && !row_ignores_query(&rows[i])) {
-                assert_refused(line, "consistency=stale", NULL, 400, "unknown_field", "consistency");
+                assert_refused(line, "consistency=stale", nullptr, 400, "unknown_field", "consistency");
             }
             continue;
         }
         struct parsed parsed;
-        parsed_request(&parsed, line, "consistency=stale", NULL);
+        parsed_request(&parsed, line, "consistency=stale", nullptr);
         assert_true(parsed.ok && parsed.request.stale);
         parsed_close(&parsed);
-        parsed_request(&parsed, line, NULL, NULL);
+        parsed_request(&parsed, line, nullptr, nullptr);
         assert_true(parsed.ok && !parsed.request.stale);
         parsed_close(&parsed);
         reads++;
@@ -143,18 +143,18 @@ static void every_read_can_be_stale(void **state)
 static void a_list_without_parameters_is_the_first_page_of_all(void **state)
 {
     (void)state;
-    static const char *const queries[] = {NULL, "prefix=", "prefix"};
+    static const char *const queries[] = {nullptr, "prefix=", "prefix"};
     static const char *const lines[] = {LOCKS, SCHEDULES, GROUPS, FREEZES};
     for (size_t i = 0; i < 12; i++) {
         struct parsed parsed;
-        parsed_request(&parsed, lines[i / 3], queries[i % 3], NULL);
+        parsed_request(&parsed, lines[i / 3], queries[i % 3], nullptr);
         assert_true(parsed.ok);
-        assert_slice(parsed.request.list.prefix, NULL);
-        assert_slice(parsed.request.list.holder, NULL);
-        assert_slice(parsed.request.list.after_id, NULL);
+        assert_slice(parsed.request.list.prefix, nullptr);
+        assert_slice(parsed.request.list.holder, nullptr);
+        assert_slice(parsed.request.list.after_id, nullptr);
         assert_int_equal(parsed.request.list.after_token, 0);
         assert_int_equal(parsed.request.list.limit, LIMIT_LIST);
-        assert_slice(parsed.request.schedule_id, NULL);
+        assert_slice(parsed.request.schedule_id, nullptr);
         parsed_close(&parsed);
     }
 }
@@ -163,7 +163,7 @@ static void a_list_takes_all_of_its_parameters(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, LOCKS, "after=b.c!7&limit=2&holder=kim!&prefix=.b&consistency=stale", NULL);
+    parsed_request(&parsed, LOCKS, "after=b.c!7&limit=2&holder=kim!&prefix=.b&consistency=stale", nullptr);
     assert_true(parsed.ok && parsed.request.stale);
     assert_slice(parsed.request.list.prefix, ".b");
     assert_slice(parsed.request.list.holder, "kim!");
@@ -171,7 +171,7 @@ static void a_list_takes_all_of_its_parameters(void **state)
     assert_int_equal(parsed.request.list.after_token, 7);
     assert_int_equal(parsed.request.list.limit, 2);
     parsed_close(&parsed);
-    parsed_request(&parsed, SCHEDULES, "after=b.c&limit=2&prefix=b", NULL);
+    parsed_request(&parsed, SCHEDULES, "after=b.c&limit=2&prefix=b", nullptr);
     assert_true(parsed.ok);
     assert_slice(parsed.request.list.prefix, "b");
     assert_slice(parsed.request.list.after_id, "b.c");
@@ -193,22 +193,22 @@ static void a_prefix_has_the_alphabet_of_schedule_ids(void **state)
 {
     (void)state;
     char query[400];
-    assert_taken(LOCKS, long_value(query, sizeof query, "prefix", LIMIT_NAME_BYTES), NULL);
-    assert_refused(LOCKS, long_value(query, sizeof query, "prefix", LIMIT_NAME_BYTES + 1), NULL, 400, "invalid_field",
+    assert_taken(LOCKS, long_value(query, sizeof query, "prefix", LIMIT_NAME_BYTES), nullptr);
+    assert_refused(LOCKS, long_value(query, sizeof query, "prefix", LIMIT_NAME_BYTES + 1), nullptr, 400, "invalid_field",
                    "prefix");
     for (unsigned c = 1; c < 256; c++) {
         if (c == '&') {
             continue; /* the test's own separator */
         }
         bool right = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-                     strchr("._:@~-", (int)c) != NULL;
+                     strchr("._:@~-", (int)c) != nullptr;
         (void)snprintf(query, sizeof query, "prefix=a%c", (int)c);
         static const char *const lines[] = {LOCKS, SCHEDULES, GROUPS, FREEZES, "GET /events"};
-        for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
+        for (size_t i = 0; i < _Countof(lines); i++) {
             if (right) {
-                assert_taken(lines[i], query, NULL);
+                assert_taken(lines[i], query, nullptr);
             } else {
-                assert_refused(lines[i], query, NULL, 400, "invalid_field", "prefix");
+                assert_refused(lines[i], query, nullptr, 400, "invalid_field", "prefix");
             }
         }
     }
@@ -218,26 +218,26 @@ static void a_holder_is_one_to_256_visible_bytes(void **state)
 {
     (void)state;
     char query[400];
-    assert_taken(LOCKS, long_value(query, sizeof query, "holder", LIMIT_NAME_BYTES), NULL);
-    assert_refused(LOCKS, long_value(query, sizeof query, "holder", LIMIT_NAME_BYTES + 1), NULL, 400, "invalid_field",
+    assert_taken(LOCKS, long_value(query, sizeof query, "holder", LIMIT_NAME_BYTES), nullptr);
+    assert_refused(LOCKS, long_value(query, sizeof query, "holder", LIMIT_NAME_BYTES + 1), nullptr, 400, "invalid_field",
                    "holder");
-    assert_taken(LOCKS, "holder=!~", NULL);
+    assert_taken(LOCKS, "holder=!~", nullptr);
     static const char *const wrong[] = {"", "=", "= ", "=a b", "=a\n", "=\x7f", "=\xc3\xa4"};
-    assert_values_refused(LOCKS, "", "holder", wrong, sizeof wrong / sizeof wrong[0]);
+    assert_values_refused(LOCKS, "", "holder", wrong, _Countof(wrong));
 }
 
 static void a_page_starts_after_an_id_or_a_token(void **state)
 {
     (void)state;
     char query[400];
-    assert_taken(LOCKS, long_value(query, sizeof query, "after", LIMIT_NAME_BYTES), NULL);
-    assert_refused(LOCKS, long_value(query, sizeof query, "after", LIMIT_NAME_BYTES + 1), NULL, 400, "invalid_field",
+    assert_taken(LOCKS, long_value(query, sizeof query, "after", LIMIT_NAME_BYTES), nullptr);
+    assert_refused(LOCKS, long_value(query, sizeof query, "after", LIMIT_NAME_BYTES + 1), nullptr, 400, "invalid_field",
                    "after");
     long_value(query, sizeof query, "after", LIMIT_NAME_BYTES);
     size_t len = strlen(query);
     (void)snprintf(query + len, sizeof query - len, "!9007199254740991");
     struct parsed parsed;
-    parsed_request(&parsed, LOCKS, query, NULL);
+    parsed_request(&parsed, LOCKS, query, nullptr);
     assert_true(parsed.ok);
     assert_int_equal(parsed.request.list.after_id.len, LIMIT_NAME_BYTES);
     assert_int_equal(parsed.request.list.after_token, LIMIT_NUMBER_MAX);
@@ -246,17 +246,17 @@ static void a_page_starts_after_an_id_or_a_token(void **state)
         "",           "=",     "=!",    "=!1",   "=.a", "=a b",  "=a!",   "=a!0",
         "=a!x",       "=a!-1", "=a!01", "=a!1!", "=!a", "=a!!1", "=a!1 ", "=a!9007199254740992",
         "=\xc3\xa4!1"};
-    assert_values_refused(LOCKS, "", "after", wrong, sizeof wrong / sizeof wrong[0]);
+    assert_values_refused(LOCKS, "", "after", wrong, _Countof(wrong));
     /* Only a cursor of locks has a !TOKEN part. */
-    assert_refused(SCHEDULES, "after=a!1", NULL, 400, "invalid_field", "after");
-    assert_refused(SCHEDULES, "after=", NULL, 400, "invalid_field", "after");
+    assert_refused(SCHEDULES, "after=a!1", nullptr, 400, "invalid_field", "after");
+    assert_refused(SCHEDULES, "after=", nullptr, 400, "invalid_field", "after");
 }
 
 static void groups_and_freezes_are_paged_by_name(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, GROUPS, "after=b.c&limit=2&prefix=b", NULL);
+    parsed_request(&parsed, GROUPS, "after=b.c&limit=2&prefix=b", nullptr);
     assert_true(parsed.ok);
     assert_slice(parsed.request.list.after_id, "b.c");
     assert_slice(parsed.request.list.prefix, "b");
@@ -266,14 +266,14 @@ static void groups_and_freezes_are_paged_by_name(void **state)
     for (size_t i = 0; i < 3; i++) {
         char query[32];
         (void)snprintf(query, sizeof query, "after=%s&consistency=stale", scopes[i]);
-        parsed_request(&parsed, FREEZES, query, NULL);
+        parsed_request(&parsed, FREEZES, query, nullptr);
         assert_true(parsed.ok && parsed.request.stale);
         assert_slice(parsed.request.list.after_id, scopes[i]);
         parsed_close(&parsed);
     }
     static const char *const wrong[] = {"", "=", "=.a", "=a b", "=a!1", "=**", "=*a", "=a*b", "=.*", "=\xc3\xa4"};
-    assert_values_refused(GROUPS, "", "after", wrong, sizeof wrong / sizeof wrong[0]);
-    assert_values_refused(FREEZES, "", "after", wrong, sizeof wrong / sizeof wrong[0]);
+    assert_values_refused(GROUPS, "", "after", wrong, _Countof(wrong));
+    assert_values_refused(FREEZES, "", "after", wrong, _Countof(wrong));
     static const char *const no_name[] = {"=*", "=a*"};
     assert_values_refused(GROUPS, "", "after", no_name, 2);
 }
@@ -288,7 +288,7 @@ static void each_route_takes_its_parameters_only(void **state)
     size_t n;
     const struct api_route_row *rows = api_route_rows(&n);
     for (size_t i = 0; i < n; i++) {
-        for (size_t q = 0; q < sizeof queries / sizeof queries[0] && !row_ignores_query(&rows[i]); q++) {
+        for (size_t q = 0; q < _Countof(queries) && !row_ignores_query(&rows[i]); q++) {
             char line[128];
             char name[32];
             char body[256];
@@ -298,7 +298,7 @@ static void each_route_takes_its_parameters_only(void **state)
             (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(queries[q], "="), queries[q]);
             (void)snprintf(padded, sizeof padded, " %s ", rows[i].parameters);
             (void)snprintf(wanted, sizeof wanted, " %s ", name);
-            if (name[0] == 0 || strstr(padded, wanted) == NULL) {
+            if (name[0] == 0 || strstr(padded, wanted) == nullptr) {
                 assert_refused(line, queries[q], body_of(body, sizeof body, &rows[i]), 400, "unknown_field", name);
                 continue;
             }
@@ -306,7 +306,7 @@ static void each_route_takes_its_parameters_only(void **state)
             (void)snprintf(query, sizeof query, "%s%s", strcmp(name, "outcome") == 0 ? "token=1&" : "", queries[q]);
             assert_taken(line, query, body_of(body, sizeof body, &rows[i]));
             (void)snprintf(query, sizeof query, "%s&%s", queries[q], queries[q]);
-            assert_refused(line, query, NULL, 400, "invalid_field", name);
+            assert_refused(line, query, nullptr, 400, "invalid_field", name);
         }
     }
 }
@@ -314,30 +314,30 @@ static void each_route_takes_its_parameters_only(void **state)
 static void the_health_routes_ignore_the_query(void **state)
 {
     (void)state;
-    assert_taken("GET /health", "_=1767225600", NULL);
-    assert_taken("HEAD /health/live", "x&x&=", NULL);
-    assert_taken("OPTIONS /health/ready", "consistency=fast", NULL);
+    assert_taken("GET /health", "_=1767225600", nullptr);
+    assert_taken("HEAD /health/live", "x&x&=", nullptr);
+    assert_taken("OPTIONS /health/ready", "consistency=fast", nullptr);
 }
 
 static void what_is_given_twice_is_named_even_when_it_differs(void **state)
 {
     (void)state;
-    assert_refused(RELEASE, "token=5&token=6", NULL, 400, "invalid_field", "token");
-    assert_refused(LOCKS, "limit=1&prefix=a&limit=2", NULL, 400, "invalid_field", "limit");
-    assert_refused(LOCKS, "prefix=&prefix=", NULL, 400, "invalid_field", "prefix");
+    assert_refused(RELEASE, "token=5&token=6", nullptr, 400, "invalid_field", "token");
+    assert_refused(LOCKS, "limit=1&prefix=a&limit=2", nullptr, 400, "invalid_field", "limit");
+    assert_refused(LOCKS, "prefix=&prefix=", nullptr, 400, "invalid_field", "prefix");
 }
 
 static void an_unknown_name_is_shown_in_part(void **state)
 {
     (void)state;
-    assert_refused("GET /locks/a", "\xff\xfe=1", NULL, 400, "unknown_field", "\xef\xbf\xbd\xef\xbf\xbd");
+    assert_refused("GET /locks/a", "\xff\xfe=1", nullptr, 400, "unknown_field", "\xef\xbf\xbd\xef\xbf\xbd");
     char query[1000];
     memset(query, 'q', sizeof query);
     query[sizeof query - 1] = 0;
     char shown[65];
     memset(shown, 'q', 64);
     shown[64] = 0;
-    assert_refused(LOCKS, query, NULL, 400, "unknown_field", shown);
+    assert_refused(LOCKS, query, nullptr, 400, "unknown_field", shown);
 }
 
 int main(void)
@@ -358,5 +358,5 @@ int main(void)
         cmocka_unit_test(what_is_given_twice_is_named_even_when_it_differs),
         cmocka_unit_test(an_unknown_name_is_shown_in_part),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -146,7 +146,7 @@ static void a_missing_field_found_by_the_table_gets_advice(void **state)
         {"phase", "Only a member of a rolling job can reboot. Acquire the lock with constraints.job."},
         {"metadata", "The field is missing or has an invalid value. See /openapi.yaml for the allowed values."},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         const struct outcome outcome = {.code = OUTCOME_INVALID_FIELD, .field = cases[i][0]};
         char body[512];
         (void)snprintf(
@@ -189,7 +189,7 @@ static void retry_after_is_rounded_up(void **state)
                  {59999, 60},
                  {LIMIT_FREEZE_MS, 31536000},
                  {UINT64_MAX, 31536000}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         const struct outcome cooling = {.code = OUTCOME_COOLING_DOWN, .remaining_ms = cases[i].ms};
         const struct outcome frozen = {
             .code = OUTCOME_FROZEN, .has_freeze = true, .freeze = {.remaining_ms = cases[i].ms}};
@@ -210,7 +210,7 @@ static void every_outcome_code_can_be_rendered(void **state)
 #define X(name, text) OUTCOME_##name,
     static const enum outcome_code codes[] = {OUTCOME_TABLE(X)};
 #undef X
-    for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++) {
+    for (size_t i = 0; i < _Countof(codes); i++) {
         if (codes[i] == OUTCOME_DONE) {
             continue;
         }
@@ -219,7 +219,7 @@ static void every_outcome_code_can_be_rendered(void **state)
         api_answer_init(&answer);
         api_render_outcome(&acquire_request, &outcome, &answer);
         answer.retry_after_s *= answer.status == 503; /* assert_problem expects it of 503 only */
-        assert_problem(&answer, answer.status, outcome_code_name(codes[i]), NULL);
+        assert_problem(&answer, answer.status, outcome_code_name(codes[i]), nullptr);
         api_answer_close(&answer);
     }
 }
@@ -263,9 +263,9 @@ static void every_refusal_has_its_reason(void **state)
         {OUTCOME_TIMETABLE_OUTDATED, "the job runs at another time"},
     };
 #define X(name, text) +1
-    assert_int_equal(sizeof cases / sizeof cases[0], 0 OUTCOME_TABLE(X) - 1); /* all but OUTCOME_DONE */
+    assert_int_equal(_Countof(cases), 0 OUTCOME_TABLE(X) - 1); /* all but OUTCOME_DONE */
 #undef X
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         const struct outcome outcome = {.code = cases[i].code};
         struct buffer sentence;
         buffer_init(&sentence);
@@ -288,8 +288,8 @@ static void every_code_of_the_table_can_be_answered(void **state)
         api_render_problem((enum api_code)code, "some.field", "Do something else.", &answer);
         assert_problem(&answer, row->status, row->code, "some.field");
         /* Rendering again replaces the response. */
-        api_render_problem((enum api_code)code, NULL, "100%s sure.", &answer);
-        assert_problem(&answer, row->status, row->code, NULL);
+        api_render_problem((enum api_code)code, nullptr, "100%s sure.", &answer);
+        assert_problem(&answer, row->status, row->code, nullptr);
         api_answer_close(&answer);
     }
 }
@@ -328,7 +328,7 @@ static void an_unknown_outcome_says_whether_a_repeat_is_safe(void **state)
         {{.route = API_FREEZE_PUT, .command = {.kind = COMMAND_PUT_FREEZE}}, safe},
         {{.route = API_REVOKE, .command = {.kind = COMMAND_REVOKE}}, unsafe},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char body[512];
         (void)snprintf(body, sizeof body,
                        "{\"type\":\"urn:baton:problem:outcome_unknown\",\"title\":\"The outcome of the request is "
@@ -338,7 +338,7 @@ static void an_unknown_outcome_says_whether_a_repeat_is_safe(void **state)
         api_answer_init(&answer);
         api_render_unknown(&cases[i].request, (struct slice){0}, &answer);
         assert_answer(&answer, 504, "application/problem+json", body);
-        assert_slice(answer.idempotency_key, NULL);
+        assert_slice(answer.idempotency_key, nullptr);
         api_answer_close(&answer);
     }
 }
@@ -387,5 +387,5 @@ int main(void)
         cmocka_unit_test(an_unknown_outcome_says_whether_a_repeat_is_safe),
         cmocka_unit_test(the_sentence_of_a_skipped_schedule),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

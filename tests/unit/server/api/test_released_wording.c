@@ -9,7 +9,7 @@
 
 static void assert_says(const struct api_answer *answer, const char *words)
 {
-    if (memmem(answer->body.base, answer->body.len, words, strlen(words)) == NULL) {
+    if (memmem(answer->body.base, answer->body.len, words, strlen(words)) == nullptr) {
         fail_msg("no `%s` in %.*s", words, SLICE_PRINT(buffer_slice(&answer->body)));
     }
 }
@@ -40,7 +40,7 @@ static void a_round_says_that_a_host_is_paused(void **state)
     name_copy_set(&round.notes[0].host, slice_of("b"));
     struct api_answer answer;
     api_answer_init(&answer);
-    render_round(&(struct json_writer){.text = &answer.body}, NULL, &round);
+    render_round(&(struct json_writer){.text = &answer.body}, nullptr, &round);
     assert_says(&answer, "\"paused\":true");
     api_answer_close(&answer);
 }
@@ -60,5 +60,5 @@ int main(void)
         cmocka_unit_test(a_round_says_that_a_host_is_paused),
         cmocka_unit_test(a_run_marks_its_own_lines),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -109,7 +109,7 @@ static void a_schedule_shows_its_last_run_and_statistics(void **state)
     struct api_answer answer;
     api_answer_init(&answer);
     answer.now_ms = 5000;
-    api_render_schedule(&policy, &run, &statistics, NULL, &answer);
+    api_render_schedule(&policy, &run, &statistics, nullptr, &answer);
     assert_answer(&answer, 200, "application/json",
                   FULL_POLICY_OPEN ",\"last_run\":" FULL_RUN
                                    ",\"last_success_at\":\"2026-01-02T03:04:05.678Z\",\"overdue\":true,"
@@ -119,7 +119,7 @@ static void a_schedule_shows_its_last_run_and_statistics(void **state)
         .schedule_id = slice_of("a"), .policy = {.slots = 1, .max_attempts = 1}, .overdue_ms = UINT64_MAX};
     statistics.n_runs = 0;
     answer.now_ms = UINT64_MAX;
-    api_render_schedule(&policy, NULL, &statistics, NULL, &answer);
+    api_render_schedule(&policy, nullptr, &statistics, nullptr, &answer);
     assert_answer(&answer, 200, "application/json",
                   "{\"schedule_id\":\"a\",\"estimated_duration_ms\":0,\"safety_margin_ms\":0,\"max_ttl_ms\":0,"
                   "\"min_hold_ms\":0,\"slots\":1,\"group\":null,\"max_attempts\":1,\"expected_every_ms\":null,"
@@ -135,7 +135,7 @@ static void assert_in_schedule(const struct policy_view *policy, const struct sc
     struct api_answer answer;
     api_answer_init(&answer);
     answer.now_ms = now_ms;
-    api_render_schedule(policy, NULL, statistics, NULL, &answer);
+    api_render_schedule(policy, nullptr, statistics, nullptr, &answer);
     assert_non_null(memmem(answer.body.base, answer.body.len, text, strlen(text)));
     api_answer_close(&answer);
 }
@@ -170,9 +170,9 @@ static void groups_and_freezes_are_shown_and_listed(void **state)
     assert_answer(&answer, 200, "application/json", FULL_GROUP);
     api_render_groups(groups, 2, true, &answer);
     assert_answer(&answer, 200, "application/json", "{\"groups\":[" FULL_GROUP "," FULL_GROUP "],\"next\":\"db\"}");
-    api_render_groups(NULL, 0, false, &answer);
+    api_render_groups(nullptr, 0, false, &answer);
     assert_answer(&answer, 200, "application/json", "{\"groups\":[],\"next\":null}");
-    api_render_freeze(freezes, NULL, 0, &answer);
+    api_render_freeze(freezes, nullptr, 0, &answer);
     assert_answer(&answer, 200, "application/json", FULL_FREEZE);
     api_render_freezes(freezes, 2, true, &answer);
     assert_answer(&answer, 200, "application/json",
@@ -261,7 +261,7 @@ static void locks_are_listed_with_the_next_page(void **state)
     api_render_locks(locks, 1, LIST_REST_SAME, &answer);
     assert_answer(&answer, 200, "application/json",
                   "{\"locks\":[" FULL_LOCK "],\"next\":\"db.backup!9007199254740991\"}");
-    api_render_locks(NULL, 0, LIST_REST_NONE, &answer);
+    api_render_locks(nullptr, 0, LIST_REST_NONE, &answer);
     assert_answer(&answer, 200, "application/json", "{\"locks\":[],\"next\":null}");
     api_answer_close(&answer);
 }
@@ -286,7 +286,7 @@ static void the_next_page_can_be_asked_for(void **state)
     memcpy(query + 6, next + 8, len);
     query[6 + len] = 0;
     struct parsed parsed;
-    parsed_request(&parsed, "GET /locks", query, NULL);
+    parsed_request(&parsed, "GET /locks", query, nullptr);
     assert_true(parsed.ok);
     assert_slice(parsed.request.list.after_id, id);
     assert_int_equal(parsed.request.list.after_token, lock.token);
@@ -302,7 +302,7 @@ static void runs_are_listed(void **state)
     api_answer_init(&answer);
     api_render_runs(runs, 2, &answer);
     assert_answer(&answer, 200, "application/json", "{\"runs\":[" FULL_RUN "," FULL_RUN "]}");
-    api_render_runs(NULL, 0, &answer);
+    api_render_runs(nullptr, 0, &answer);
     assert_answer(&answer, 200, "application/json", "{\"runs\":[]}");
     api_answer_close(&answer);
 }
@@ -323,7 +323,7 @@ static void health_is_200_or_503(void **state)
     (void)state;
     static const char *const members[] = {"n1", "n2", "n3"};
     const struct api_reason reasons[] = {
-        {"no_leader", slice_of("No leader is known: look at \"raft\"."), slice_of(NULL)},
+        {"no_leader", slice_of("No leader is known: look at \"raft\"."), slice_of(nullptr)},
         {"disk_reserve", slice_of("Free some space."), slice_of("n1")}};
     const struct api_reason note = {"certificate_expiring", slice_of("Soon."), slice_of("n1")};
     struct api_health health = {.serving = true,
@@ -353,7 +353,7 @@ static void health_is_200_or_503(void **state)
     health.certificate_expiry_s = 1800000000;
     health.serving = false;
     health.status = "unavailable";
-    health.leader = NULL;
+    health.leader = nullptr;
     health.reasons = reasons;
     health.n_reasons = 2;
     health.n_members = 0;
@@ -394,5 +394,5 @@ int main(void)
         cmocka_unit_test(a_revocation_is_200_with_its_runs),
         cmocka_unit_test(health_is_200_or_503),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -13,7 +13,7 @@ static void a_batch_is_taken_in_order(void **state)
     (void)state;
     struct parsed parsed;
     parsed_request(
-        &parsed, RENEW_BATCH, NULL,
+        &parsed, RENEW_BATCH, nullptr,
         "{\"locks\":[{\"token\":7,\"schedule_id\":\"b.c\",\"ttl_ms\":60000},{\"schedule_id\":\"a\",\"token\":"
         "9007199254740991},{\"schedule_id\":\"b.c\",\"token\":8}]}");
     assert_true(parsed.ok);
@@ -37,19 +37,19 @@ static void assert_locks_refused(const char *locks, const char *code, const char
 {
     char body[1024];
     assert_true(snprintf(body, sizeof body, "{\"locks\":%s}", locks) < (int)sizeof body);
-    assert_refused(RENEW_BATCH, NULL, body, 400, code, field);
+    assert_refused(RENEW_BATCH, nullptr, body, 400, code, field);
 }
 
 static void the_locks_are_an_array_of_objects(void **state)
 {
     (void)state;
-    assert_refused(RENEW_BATCH, NULL, "{}", 400, "invalid_field", "locks");
+    assert_refused(RENEW_BATCH, nullptr, "{}", 400, "invalid_field", "locks");
     static const char *const wrong[] = {"[]", "{}", "null", "true", "1", "\"a\"", "\"\"", "{\"0\":{\"token\":1}}"};
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         assert_locks_refused(wrong[i], "invalid_field", "locks");
     }
     static const char *const items[] = {"[]", "null", "true", "1", "\"a\"", "[\"a\",1]"};
-    for (size_t i = 0; i < sizeof items / sizeof items[0]; i++) {
+    for (size_t i = 0; i < _Countof(items); i++) {
         char locks[128];
         (void)snprintf(locks, sizeof locks, "[{\"schedule_id\":\"a\",\"token\":1},%s]", items[i]);
         assert_locks_refused(locks, "invalid_field", "locks[1]");
@@ -102,19 +102,19 @@ static void each_fields_place_is_named(void **state)
         {"\"token\":3,\"schedule_id\":\"a\",\"schedule_id\":\"a\"", "invalid_field", "locks[2].schedule_id"},
         {"\"schedule_id\":\"a\",\"ttl_ms\":3,\"token\":3,\"ttl_ms\":3", "invalid_field", "locks[2].ttl_ms"},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char locks[512];
         assert_locks_refused(third(locks, sizeof locks, cases[i].lock), cases[i].code, cases[i].field);
     }
     /* Duplicate keys outside the locks' own fields. */
-    assert_refused(RENEW_BATCH, NULL, "{\"locks\":[{\"schedule_id\":\"a\",\"token\":1}],\"locks\":[]}", 400,
+    assert_refused(RENEW_BATCH, nullptr, "{\"locks\":[{\"schedule_id\":\"a\",\"token\":1}],\"locks\":[]}", 400,
                    "invalid_field", "locks");
-    assert_refused(RENEW_BATCH, NULL, "{\"locks\":[{\"schedule_id\":\"a\",\"token\":1}],\"x\":{\"y\":1,\"y\":1}}", 400,
+    assert_refused(RENEW_BATCH, nullptr, "{\"locks\":[{\"schedule_id\":\"a\",\"token\":1}],\"x\":{\"y\":1,\"y\":1}}", 400,
                    "invalid_field", "x");
-    assert_refused(RENEW_BATCH, NULL, "{\"x\":[{},{\"y\":1,\"y\":1}],\"locks\":[]}", 400, "invalid_field", "x");
-    assert_refused(RENEW_BATCH, NULL, "{\"locks\":[[{\"y\":1,\"y\":1}]]}", 400, "invalid_field", "locks[0]");
-    assert_refused(RENEW_BATCH, NULL, "{\"locks\":[{},\"\\u0000\"]}", 400, "invalid_field", "locks[1]");
-    assert_refused(RENEW_BATCH, NULL, "{\"locks\":{\"y\":1,\"y\":1}}", 400, "invalid_field", "locks");
+    assert_refused(RENEW_BATCH, nullptr, "{\"x\":[{},{\"y\":1,\"y\":1}],\"locks\":[]}", 400, "invalid_field", "x");
+    assert_refused(RENEW_BATCH, nullptr, "{\"locks\":[[{\"y\":1,\"y\":1}]]}", 400, "invalid_field", "locks[0]");
+    assert_refused(RENEW_BATCH, nullptr, "{\"locks\":[{},\"\\u0000\"]}", 400, "invalid_field", "locks[1]");
+    assert_refused(RENEW_BATCH, nullptr, "{\"locks\":{\"y\":1,\"y\":1}}", 400, "invalid_field", "locks");
 }
 
 static void the_detail_names_the_place_too(void **state)
@@ -125,7 +125,7 @@ static void the_detail_names_the_place_too(void **state)
     (void)snprintf(body, sizeof body, "{\"locks\":%s}",
                    third(locks, sizeof locks, "\"schedule_id\":\"a\",\"token\":0"));
     struct parsed parsed;
-    parsed_request(&parsed, RENEW_BATCH, NULL, body);
+    parsed_request(&parsed, RENEW_BATCH, nullptr, body);
     assert_false(parsed.ok);
     static const char detail[] = "The field locks[2].token must be an integer from 1 to 9007199254740991.";
     assert_non_null(memmem(parsed.answer.body.base, parsed.answer.body.len, detail, sizeof detail - 1));
@@ -144,7 +144,7 @@ static void no_grant_is_renewed_twice(void **state)
     char body[512];
     (void)snprintf(body, sizeof body, "{\"locks\":%s}",
                    third(locks, sizeof locks, "\"schedule_id\":\"b\",\"token\":1"));
-    assert_taken(RENEW_BATCH, NULL, body);
+    assert_taken(RENEW_BATCH, nullptr, body);
 }
 
 /* Builds a batch of `n` renewals with ids of `id_len` bytes. The last has the token `last_token`. The caller frees
@@ -172,20 +172,20 @@ static void a_thousand_are_taken_and_not_one_more(void **state)
     char *body = long_batch(LIMIT_RENEWALS, LIMIT_NAME_BYTES, LIMIT_RENEWALS);
     assert_true(strlen(body) <= LIMIT_BATCH_BODY_BYTES);
     struct parsed parsed;
-    parsed_request(&parsed, RENEW_BATCH, NULL, body);
+    parsed_request(&parsed, RENEW_BATCH, nullptr, body);
     assert_true(parsed.ok); /* within the memory of one request */
     assert_int_equal(parsed.request.command.renew_batch.n_renewals, LIMIT_RENEWALS);
     assert_int_equal(parsed.request.command.renew_batch.renewals[LIMIT_RENEWALS - 1].token, LIMIT_RENEWALS);
     parsed_close(&parsed);
     free(body);
     body = long_batch(LIMIT_RENEWALS + 1, 1, LIMIT_RENEWALS + 1);
-    assert_refused(RENEW_BATCH, NULL, body, 400, "invalid_field", "locks");
+    assert_refused(RENEW_BATCH, nullptr, body, 400, "invalid_field", "locks");
     free(body);
     body = long_batch(LIMIT_RENEWALS, LIMIT_NAME_BYTES + 1, LIMIT_RENEWALS);
-    assert_refused(RENEW_BATCH, NULL, body, 400, "invalid_field", "locks[0].schedule_id");
+    assert_refused(RENEW_BATCH, nullptr, body, 400, "invalid_field", "locks[0].schedule_id");
     free(body);
     body = long_batch(LIMIT_RENEWALS, 5, 1);
-    assert_refused(RENEW_BATCH, NULL, body, 400, "invalid_field", "locks[999]");
+    assert_refused(RENEW_BATCH, nullptr, body, 400, "invalid_field", "locks[999]");
     free(body);
 }
 
@@ -196,8 +196,8 @@ static void a_request_with_less_memory_is_refused(void **state)
     const struct api_input input = {.method = slice_of("POST"), .path = slice_of("/renew"), .body = slice_of(body)};
     const size_t whole = LIMIT_RENEWALS * (sizeof(struct renew_command) + LIMIT_NAME_BYTES + 1);
     static const size_t limits[] = {1, 1000, 45000, 200000};
-    for (size_t i = 0; i <= sizeof limits / sizeof limits[0]; i++) {
-        bool enough = i == sizeof limits / sizeof limits[0];
+    for (size_t i = 0; i <= _Countof(limits); i++) {
+        bool enough = i == _Countof(limits);
         struct arena arena;
         struct api_request request;
         struct api_answer answer;
@@ -205,7 +205,7 @@ static void a_request_with_less_memory_is_refused(void **state)
         api_answer_init(&answer);
         assert_int_equal(api_parse(&input, &arena, &request, &answer), enough);
         if (!enough) {
-            assert_problem(&answer, 400, "invalid_field", NULL);
+            assert_problem(&answer, 400, "invalid_field", nullptr);
         }
         arena_close(&arena);
         api_answer_close(&answer);
@@ -220,7 +220,7 @@ static void the_body_may_be_longer_than_others(void **state)
     static const char *const others[][2] = {{"PUT", "/renew"},   {"GET", "/renew"},          {"post", "/renew"},
                                             {"POST", "/renew/"}, {"POST", "/locks/a/renew"}, {"POST", "/"},
                                             {"POST", ""},        {"POST", "/%72enew"}};
-    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+    for (size_t i = 0; i < _Countof(others); i++) {
         assert_int_equal(api_body_limit(slice_of(others[i][0]), slice_of(others[i][1])), LIMIT_BODY_BYTES);
     }
 }
@@ -267,14 +267,14 @@ static void too_many_json_values_are_refused_before_parsing(void **state)
     (void)state;
     static const char *const units[] = {
         "{},", "[],", "1,", "\"\",", "null,", "[", "[[],", "{\"a\":", "{\"a\":[],\"b\":1},", ",", "{", "true,{"};
-    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
+    for (size_t i = 0; i < _Countof(units); i++) {
         assert_filled_refused("{\"locks\":[", units[i], "invalid_field", "locks");
     }
     assert_filled_refused("[", "[],", "invalid_field", "body");
     assert_filled_refused("{\"x\":{", "\"a\":1,", "invalid_field", "x");
     /* For comparison, the largest valid batch. */
     char *body = long_batch(LIMIT_RENEWALS, LIMIT_NAME_BYTES, LIMIT_RENEWALS);
-    assert_taken(RENEW_BATCH, NULL, body);
+    assert_taken(RENEW_BATCH, nullptr, body);
     assert_uint_in_range(tree_bytes(slice_of(body)), 1, 4u * LIMIT_BATCH_BODY_BYTES);
     free(body);
 }
@@ -289,7 +289,7 @@ static void assert_values(size_t n, const char *code, const char *field)
         len += (size_t)sprintf(body + len, "%s1", i == 2 ? "" : ",");
     }
     (void)sprintf(body + len, "]}");
-    assert_refused(RENEW_BATCH, NULL, body, 400, code, field);
+    assert_refused(RENEW_BATCH, nullptr, body, 400, code, field);
     free(body);
 }
 
@@ -310,8 +310,8 @@ static void punctuation_in_strings_is_not_counted_as_values(void **state)
     memset(body + len, ',', 20000);
     memset(body + len + 20000, '[', 20000);
     (void)sprintf(body + len + 40000, "\"}");
-    assert_refused(ACQUIRE, NULL, body, 400, "invalid_field", "holder");
-    assert_refused(RENEW_BATCH, NULL, body, 400, "unknown_field", "holder");
+    assert_refused(ACQUIRE, nullptr, body, 400, "invalid_field", "holder");
+    assert_refused(RENEW_BATCH, nullptr, body, 400, "unknown_field", "holder");
     free(body);
 }
 
@@ -429,5 +429,5 @@ int main(void)
         cmocka_unit_test(random_damage_never_crashes),
         cmocka_unit_test(the_fast_path_agrees_with_jansson),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -17,15 +17,15 @@ static void every_route_is_found(void **state)
         }
         line_of(line, sizeof line, &rows[i]);
         struct parsed parsed;
-        parsed_request(&parsed, line, rows[i].route == API_RELEASE ? "token=1" : NULL,
+        parsed_request(&parsed, line, rows[i].route == API_RELEASE ? "token=1" : nullptr,
                        body_of(body, sizeof body, &rows[i]));
         assert_true(parsed.ok);
         assert_int_equal(parsed.request.route, rows[i].route);
-        bool is_schedule = strstr(rows[i].path, "{schedule_id}") != NULL;
-        assert_slice(parsed.request.schedule_id, is_schedule ? "a" : NULL);
-        bool is_host = strstr(rows[i].path, "{host}") != NULL;
-        assert_slice(parsed.request.host, is_host ? "a" : NULL);
-        assert_slice(parsed.request.name, strchr(rows[i].path, '{') == NULL || is_schedule || is_host ? NULL : "a");
+        bool is_schedule = strstr(rows[i].path, "{schedule_id}") != nullptr;
+        assert_slice(parsed.request.schedule_id, is_schedule ? "a" : nullptr);
+        bool is_host = strstr(rows[i].path, "{host}") != nullptr;
+        assert_slice(parsed.request.host, is_host ? "a" : nullptr);
+        assert_slice(parsed.request.name, strchr(rows[i].path, '{') == nullptr || is_schedule || is_host ? nullptr : "a");
         assert_int_equal(parsed.request.command.kind != 0 || parsed.request.n_acquisitions > 0,
                          rows[i].kind == API_KIND_WRITE);
         assert_int_equal(api_route_kind(rows[i].route), rows[i].kind);
@@ -80,8 +80,8 @@ static void unknown_paths_are_not_found(void **state)
         "GET /assets/a/b",
         "GET /index.html",
     };
-    for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
-        assert_refused(lines[i], NULL, NULL, 404, "not_found", NULL);
+    for (size_t i = 0; i < _Countof(lines); i++) {
+        assert_refused(lines[i], nullptr, nullptr, 404, "not_found", nullptr);
         assert_null(api_route_path(slice_of(strchr(lines[i], ' ') + 1)));
     }
 }
@@ -156,8 +156,8 @@ static void allow_names_exactly_the_methods_that_work(void **state)
     };
     static const char *const methods[] = {"GET", "HEAD", "POST", "PUT", "DELETE", "PATCH", "OPTIONS", "get", "X", ""};
     size_t working = 0;
-    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
-        for (size_t m = 0; m < sizeof methods / sizeof methods[0]; m++) {
+    for (size_t i = 0; i < _Countof(paths); i++) {
+        for (size_t m = 0; m < _Countof(methods); m++) {
             struct api_input input = {.method = slice_of(methods[m]), .path = slice_of(paths[i].path)};
             struct parsed parsed;
             parsed_input(&parsed, &input);
@@ -166,7 +166,7 @@ static void allow_names_exactly_the_methods_that_work(void **state)
                 assert_string_equal(parsed.answer.allow, "");
                 working++;
             } else {
-                assert_problem(&parsed.answer, 405, "method_not_allowed", NULL);
+                assert_problem(&parsed.answer, 405, "method_not_allowed", nullptr);
                 assert_string_equal(parsed.answer.allow, paths[i].allow);
                 assert_non_null(
                     memmem(parsed.answer.body.base, parsed.answer.body.len, paths[i].allow, strlen(paths[i].allow)));
@@ -198,25 +198,25 @@ static void head_is_routed_like_get(void **state)
     assert_slice(parsed.request.schedule_id, "a");
     assert_true(parsed.request.stale);
     parsed_close(&parsed);
-    assert_refused("HEAD /health", NULL, "{}", 400, "invalid_field", "body");
-    assert_refused("HEAD /nothing", NULL, NULL, 404, "not_found", NULL);
+    assert_refused("HEAD /health", nullptr, "{}", 400, "invalid_field", "body");
+    assert_refused("HEAD /nothing", nullptr, nullptr, 404, "not_found", nullptr);
 }
 
 static void a_schedule_id_is_percent_decoded_strictly(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, "GET /locks/a%3ab%2Dc%7E", NULL, NULL);
+    parsed_request(&parsed, "GET /locks/a%3ab%2Dc%7E", nullptr, nullptr);
     assert_true(parsed.ok);
     assert_slice(parsed.request.schedule_id, "a:b-c~");
     parsed_close(&parsed);
     static const char *const wrong[] = {"a%",   "a%4",   "%",    "%4",   "a%zz", "a%4g",    "a%00",
                                         "%00",  "a%2Fb", "a%20", "a+b",  "a b",  "a%C3%A4", "\xc3\xa4",
                                         "a%ff", "a%0a",  "a%0d", "a%7f", "a%25", "%%41"};
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         char line[64];
         (void)snprintf(line, sizeof line, "GET /locks/%s", wrong[i]);
-        assert_refused(line, NULL, NULL, 400, "invalid_name", "schedule_id");
+        assert_refused(line, nullptr, nullptr, 400, "invalid_name", "schedule_id");
     }
 }
 
@@ -230,24 +230,24 @@ static void a_schedule_id_has_its_alphabet_and_length(void **state)
         (void)snprintf(later, sizeof later, "GET /locks/a%%%02X", c);
         bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
         if (letter) {
-            assert_taken(first, NULL, NULL);
+            assert_taken(first, nullptr, nullptr);
         } else {
-            assert_refused(first, NULL, NULL, 400, "invalid_name", "schedule_id");
+            assert_refused(first, nullptr, nullptr, 400, "invalid_name", "schedule_id");
         }
-        if (letter || strchr("._:@~-", (int)c) != NULL) {
-            assert_taken(later, NULL, NULL);
+        if (letter || strchr("._:@~-", (int)c) != nullptr) {
+            assert_taken(later, nullptr, nullptr);
         } else {
-            assert_refused(later, NULL, NULL, 400, "invalid_name", "schedule_id");
+            assert_refused(later, nullptr, nullptr, 400, "invalid_name", "schedule_id");
         }
     }
     char line[400];
     memset(line, 'a', sizeof line);
     memcpy(line, "GET /locks/", 11);
     line[11 + LIMIT_NAME_BYTES] = 0;
-    assert_taken(line, NULL, NULL);
+    assert_taken(line, nullptr, nullptr);
     line[11 + LIMIT_NAME_BYTES] = 'a';
     line[11 + LIMIT_NAME_BYTES + 1] = 0;
-    assert_refused(line, NULL, NULL, 400, "invalid_name", "schedule_id");
+    assert_refused(line, nullptr, nullptr, 400, "invalid_name", "schedule_id");
 }
 
 static bool body_is_optional(enum api_route route)
@@ -265,11 +265,11 @@ static void requests_without_a_body_refuse_one(void **state)
         char line[128];
         char body[256];
         line_of(line, sizeof line, &rows[i]);
-        const char *query = rows[i].route == API_RELEASE ? "token=1" : NULL;
+        const char *query = rows[i].route == API_RELEASE ? "token=1" : nullptr;
         if (body_is_optional(rows[i].route)) {
             assert_taken(line, query, "");
             assert_taken(line, query, "{}");
-        } else if (!row_is_fleetlock(&rows[i]) && body_of(body, sizeof body, &rows[i]) == NULL) {
+        } else if (!row_is_fleetlock(&rows[i]) && body_of(body, sizeof body, &rows[i]) == nullptr) {
             assert_refused(line, query, "{}", 400, "invalid_field", "body");
             assert_refused(line, query, " ", 400, "invalid_field", "body");
         } else if (!row_is_fleetlock(&rows[i])) {
@@ -299,14 +299,14 @@ static void an_idempotency_key_is_checked(void **state)
     assert_true(parsed.ok);
     assert_slice(parsed.request.command.acquire.idempotency_key, longest);
     parsed_close(&parsed);
-    parse_key(&parsed, NULL, 0);
+    parse_key(&parsed, nullptr, 0);
     assert_true(parsed.ok);
-    assert_slice(parsed.request.command.acquire.idempotency_key, NULL);
+    assert_slice(parsed.request.command.acquire.idempotency_key, nullptr);
     parsed_close(&parsed);
     longest[LIMIT_OCCURRENCE_BYTES] = '~';
     longest[LIMIT_OCCURRENCE_BYTES + 1] = 0;
     const char *const wrong[] = {"", "a b", "a\tb", "\xc3\xa4", "\x7f", "\x1f", longest};
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         parse_key(&parsed, wrong[i], 1);
         assert_problem(&parsed.answer, 400, "invalid_field", "Idempotency-Key");
         parsed_close(&parsed);
@@ -377,5 +377,5 @@ int main(void)
         cmocka_unit_test(the_table_of_routes_is_complete),
         cmocka_unit_test(the_table_of_codes_has_no_row_twice),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -7,7 +7,7 @@
 
 static struct policy put(struct parsed *parsed, const char *body)
 {
-    parsed_request(parsed, PUT, NULL, body);
+    parsed_request(parsed, PUT, nullptr, body);
     assert_true(parsed->ok);
     assert_int_equal(parsed->request.command.kind, COMMAND_PUT_SCHEDULE);
     assert_slice(parsed->request.command.put_schedule.schedule_id, "a");
@@ -44,7 +44,7 @@ static void what_a_policy_leaves_out_has_its_default(void **state)
     assert_int_equal(policy.min_hold_ms, 0);
     assert_int_equal(policy.slots, 1);
     assert_int_equal(policy.max_attempts, 1);
-    assert_slice(policy.description, NULL);
+    assert_slice(policy.description, nullptr);
     const struct policy *none = rules_default_policy(RULES_VERSION_FIRST);
     assert_int_equal(none->estimate_ms, policy.estimate_ms);
     assert_int_equal(none->margin_ms, policy.margin_ms);
@@ -73,9 +73,9 @@ static void each_field_stands_alone(void **state)
     parsed_close(&parsed);
     assert_slice(put(&parsed, "{\"description\":\"d\"}").description, "d");
     parsed_close(&parsed);
-    assert_slice(put(&parsed, "{\"description\":null}").description, NULL);
+    assert_slice(put(&parsed, "{\"description\":null}").description, nullptr);
     parsed_close(&parsed);
-    assert_slice(put(&parsed, "{\"description\":\"\"}").description, NULL);
+    assert_slice(put(&parsed, "{\"description\":\"\"}").description, nullptr);
     parsed_close(&parsed);
 }
 
@@ -96,12 +96,12 @@ static void a_policy_must_leave_room_for_a_ttl(void **state)
         "{\"safety_margin_ms\":604800000,\"estimated_duration_ms\":604800000}",
         "{\"safety_margin_ms\":604800000,\"estimated_duration_ms\":1}",
     };
-    for (size_t i = 0; i < sizeof room / sizeof room[0]; i++) {
-        assert_taken(PUT, NULL, room[i]);
-        assert_refused(PUT, NULL, none[i], 400, "invalid_field", "max_ttl_ms");
+    for (size_t i = 0; i < _Countof(room); i++) {
+        assert_taken(PUT, nullptr, room[i]);
+        assert_refused(PUT, nullptr, none[i], 400, "invalid_field", "max_ttl_ms");
     }
     struct parsed parsed;
-    parsed_request(&parsed, PUT, NULL, none[0]);
+    parsed_request(&parsed, PUT, nullptr, none[0]);
     static const char sentence[] =
         "No TTL could be granted: estimated_duration_ms and safety_margin_ms (default 30000) require at least 101 "
         "ms, and max_ttl_ms allows 100 ms. Raise max_ttl_ms (to 604800000 at most), or lower the other two.";
@@ -113,7 +113,7 @@ static void a_policy_is_deleted_without_a_body(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, "DELETE /schedules/b%3ac", NULL, NULL);
+    parsed_request(&parsed, "DELETE /schedules/b%3ac", nullptr, nullptr);
     assert_true(parsed.ok);
     assert_int_equal(parsed.request.command.kind, COMMAND_DELETE_SCHEDULE);
     assert_slice(parsed.request.command.delete_schedule.schedule_id, "b:c");
@@ -124,7 +124,7 @@ static void a_revocation_says_who_and_why(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, REVOKE, NULL, "{\"reason\":\"it burnt\",\"actor\":\"kim\"}");
+    parsed_request(&parsed, REVOKE, nullptr, "{\"reason\":\"it burnt\",\"actor\":\"kim\"}");
     assert_true(parsed.ok);
     const struct revoke_command *revoke = &parsed.request.command.revoke;
     assert_int_equal(parsed.request.command.kind, COMMAND_REVOKE);
@@ -134,14 +134,14 @@ static void a_revocation_says_who_and_why(void **state)
     assert_int_equal(revoke->token, 0);
     assert_false(revoke->force);
     parsed_close(&parsed);
-    parsed_request(&parsed, REVOKE, NULL,
+    parsed_request(&parsed, REVOKE, nullptr,
                    "{\"token\":9007199254740991,\"force\":true,\"reason\":\"it burnt\",\"actor\":\"kim\"}");
     assert_true(parsed.ok);
     assert_true(revoke->token == LIMIT_NUMBER_MAX && revoke->force);
     parsed_close(&parsed);
-    assert_refused(REVOKE, NULL, "{}", 400, "invalid_field", "reason");
-    assert_refused(REVOKE, NULL, "{\"actor\":\"kim\"}", 400, "invalid_field", "reason");
-    assert_refused(REVOKE, NULL, "{\"reason\":\"it burnt\"}", 400, "invalid_field", "actor");
+    assert_refused(REVOKE, nullptr, "{}", 400, "invalid_field", "reason");
+    assert_refused(REVOKE, nullptr, "{\"actor\":\"kim\"}", 400, "invalid_field", "reason");
+    assert_refused(REVOKE, nullptr, "{\"reason\":\"it burnt\"}", 400, "invalid_field", "actor");
 }
 
 /* Parsed strings are copied into the arena, so they outlive the request body. */
@@ -150,7 +150,7 @@ static void texts_are_copied(void **state)
     (void)state;
     char body[] = "{\"reason\":\"it burnt\",\"actor\":\"kim\"}";
     struct parsed parsed;
-    parsed_request(&parsed, REVOKE, NULL, body);
+    parsed_request(&parsed, REVOKE, nullptr, body);
     memset(body, 'x', sizeof body - 1);
     assert_slice(parsed.request.command.revoke.reason, "it burnt");
     assert_slice(parsed.request.command.revoke.actor, "kim");
@@ -168,5 +168,5 @@ int main(void)
         cmocka_unit_test(a_revocation_says_who_and_why),
         cmocka_unit_test(texts_are_copied),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

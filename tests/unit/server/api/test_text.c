@@ -44,7 +44,7 @@ static void what_is_no_utf_8_is_shown_as_such(void **state)
     };
     struct buffer line;
     buffer_init(&line);
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         assert_slice(written(slice_of(cases[i].bytes), &line), cases[i].shown);
     }
     buffer_close(&line);
@@ -58,7 +58,7 @@ static void assert_as_jansson(struct slice text, struct buffer *line)
     assert_non_null(whole);
     json_decref(whole);
     json_t *value = json_stringn((const char *)text.base, text.len);
-    if (value == NULL) {
+    if (value == nullptr) {
         return; /* not UTF-8 */
     }
     char *expected = json_dumps(value, JSON_ENCODE_ANY);
@@ -134,5 +134,5 @@ int main(void)
         cmocka_unit_test(every_byte_is_escaped_at_every_offset),
         cmocka_unit_test(random_texts_are_written_as_jansson_does),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

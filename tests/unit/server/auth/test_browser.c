@@ -26,7 +26,7 @@ static const char *refuse(const struct row *row)
         .origin = slice_of(row->origin),
         .sec_fetch_site = slice_of(row->site),
         .user_agent = slice_of(row->agent),
-        .has_sec_fetch = row->site != NULL,
+        .has_sec_fetch = row->site != nullptr,
     };
     return csrf_refuse(&headers, names, 2);
 }
@@ -35,10 +35,10 @@ static void programs_pass_whatever_host_they_name(void **state)
 {
     (void)state;
     static const struct row rows[] = {
-        {"evil.example", NULL, NULL, NULL},    {"evil.example", NULL, NULL, "curl/7.88.1"}, {NULL, NULL, NULL, NULL},
-        {"", NULL, NULL, "python-requests/2"}, {"h", NULL, NULL, "like Mozilla/5.0"},
+        {"evil.example", nullptr, nullptr, nullptr},    {"evil.example", nullptr, nullptr, "curl/7.88.1"}, {nullptr, nullptr, nullptr, nullptr},
+        {"", nullptr, nullptr, "python-requests/2"}, {"h", nullptr, nullptr, "like Mozilla/5.0"},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         assert_null(refuse(&rows[i]));
     }
 }
@@ -48,19 +48,19 @@ static void pages_of_this_node_pass(void **state)
     (void)state;
     static const char browser[] = "Mozilla/5.0 (X11)";
     static const struct row rows[] = {
-        {"localhost:7420", NULL, NULL, browser},
-        {"LOCALHOST", NULL, "none", browser},
+        {"localhost:7420", nullptr, nullptr, browser},
+        {"LOCALHOST", nullptr, "none", browser},
         {"127.0.0.1:7420", "http://127.0.0.1:7420", "same-origin", browser},
         {"[::1]:7420", "http://[::1]:7420", "same-origin", browser},
-        {"10.1.2.3:7420", "http://10.1.2.3:7420", NULL, browser},
+        {"10.1.2.3:7420", "http://10.1.2.3:7420", nullptr, browser},
         {"n1:7420", "http://N1:7420", "same-origin", browser},
         {"baton.example", "https://baton.example", "same-origin", browser},
         {"baton.example:443", "https://baton.example", "same-origin", browser},
         {"baton.example", "http://baton.example:80", "same-origin", browser},
-        {"localhost:7420", NULL, "same-site", browser},
+        {"localhost:7420", nullptr, "same-site", browser},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        if (refuse(&rows[i]) != NULL) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
+        if (refuse(&rows[i]) != nullptr) {
             fail_msg("row %zu: %s", i, refuse(&rows[i]));
         }
     }
@@ -70,21 +70,21 @@ static void foreign_pages_are_refused(void **state)
 {
     (void)state;
     static const struct row rows[] = {
-        {"127.0.0.1:7420", "http://evil.example", NULL, NULL},
-        {"127.0.0.1:7420", "http://127.0.0.1:8080", NULL, NULL}, /* another port is another origin */
-        {"127.0.0.1:7420", "http://127.0.0.1", NULL, NULL},
-        {"127.0.0.1:7420", "null", NULL, NULL},
-        {"127.0.0.1:7420", "", NULL, NULL},
-        {"127.0.0.1:7420", "file://", NULL, NULL},
-        {"127.0.0.1:7420", "chrome-extension://127.0.0.1:7420", NULL, NULL},
-        {"127.0.0.1:7420", "http://127.0.0.1:7420.evil.example", NULL, NULL},
-        {"127.0.0.1:7420", NULL, "cross-site", NULL},
-        {"127.0.0.1:7420", "http://127.0.0.1:7420", "cross-site", NULL},
-        {"baton.example:80", "https://baton.example:443", NULL, NULL},
-        {NULL, "http://localhost", NULL, NULL},
+        {"127.0.0.1:7420", "http://evil.example", nullptr, nullptr},
+        {"127.0.0.1:7420", "http://127.0.0.1:8080", nullptr, nullptr}, /* another port is another origin */
+        {"127.0.0.1:7420", "http://127.0.0.1", nullptr, nullptr},
+        {"127.0.0.1:7420", "null", nullptr, nullptr},
+        {"127.0.0.1:7420", "", nullptr, nullptr},
+        {"127.0.0.1:7420", "file://", nullptr, nullptr},
+        {"127.0.0.1:7420", "chrome-extension://127.0.0.1:7420", nullptr, nullptr},
+        {"127.0.0.1:7420", "http://127.0.0.1:7420.evil.example", nullptr, nullptr},
+        {"127.0.0.1:7420", nullptr, "cross-site", nullptr},
+        {"127.0.0.1:7420", "http://127.0.0.1:7420", "cross-site", nullptr},
+        {"baton.example:80", "https://baton.example:443", nullptr, nullptr},
+        {nullptr, "http://localhost", nullptr, nullptr},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        if (refuse(&rows[i]) == NULL) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
+        if (refuse(&rows[i]) == nullptr) {
             fail_msg("row %zu passed", i);
         }
     }
@@ -96,18 +96,18 @@ static void browsers_may_use_no_name_that_is_not_ours(void **state)
     (void)state;
     static const struct row rows[] = {
         {"evil.example:7420", "http://evil.example:7420", "same-origin", "Mozilla/5.0"},
-        {"evil.example:7420", NULL, NULL, "Mozilla/5.0"},
-        {"evil.example:7420", NULL, "same-origin", NULL},
-        {"n1.evil.example", NULL, NULL, "mozilla/5.0"},
-        {"n11", NULL, NULL, "Mozilla/5.0"},
-        {"", NULL, NULL, "Mozilla/5.0"},
-        {NULL, NULL, NULL, "Mozilla/5.0"},
-        {"[::1", NULL, NULL, "Mozilla/5.0"},
-        {"[n1]:7420", "http://[evil]", NULL, "Mozilla/5.0"},
-        {":7420", NULL, NULL, "Mozilla/5.0"},
+        {"evil.example:7420", nullptr, nullptr, "Mozilla/5.0"},
+        {"evil.example:7420", nullptr, "same-origin", nullptr},
+        {"n1.evil.example", nullptr, nullptr, "mozilla/5.0"},
+        {"n11", nullptr, nullptr, "Mozilla/5.0"},
+        {"", nullptr, nullptr, "Mozilla/5.0"},
+        {nullptr, nullptr, nullptr, "Mozilla/5.0"},
+        {"[::1", nullptr, nullptr, "Mozilla/5.0"},
+        {"[n1]:7420", "http://[evil]", nullptr, "Mozilla/5.0"},
+        {":7420", nullptr, nullptr, "Mozilla/5.0"},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        if (refuse(&rows[i]) == NULL) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
+        if (refuse(&rows[i]) == nullptr) {
             fail_msg("row %zu passed", i);
         }
     }
@@ -127,11 +127,11 @@ static void any_name_will_do_when_tokens_are_on(void **state)
     (void)state;
     struct csrf_headers headers = {.host = slice_of("baton.example.org"), .user_agent = slice_of("Mozilla/")};
     assert_non_null(csrf_refuse(&headers, no_hosts, 0));
-    assert_null(csrf_refuse(&headers, NULL, 0));
+    assert_null(csrf_refuse(&headers, nullptr, 0));
     headers.origin = slice_of("http://baton.example.org");
-    assert_null(csrf_refuse(&headers, NULL, 0));
+    assert_null(csrf_refuse(&headers, nullptr, 0));
     headers.origin = slice_of("http://example.org");
-    assert_non_null(csrf_refuse(&headers, NULL, 0));
+    assert_non_null(csrf_refuse(&headers, nullptr, 0));
 }
 
 static void a_host_of_any_length_and_bytes_is_looked_at_safely(void **state)
@@ -180,24 +180,24 @@ static void the_dashboard_passes_behind_a_proxy_by_an_allowed_name(void **state)
     } rows[] = {
         {"127.0.0.1:7420", "http://10.0.0.5", "http://10.0.0.5", true, true},
         {"127.0.0.1:7420", "https://baton.example", "https://baton.example", true, true},
-        {"127.0.0.1:7420", "http://10.0.0.5", NULL, false, false},
+        {"127.0.0.1:7420", "http://10.0.0.5", nullptr, false, false},
         {"127.0.0.1:7420", "http://evil.example", "http://10.0.0.5", false, false},
         {"127.0.0.1:7420", "null", "null", false, false},
         {"127.0.0.1:7420", "", "", false, false},
         {"127.0.0.1:7420", "http://evil.example", "http://evil.example", false, true}, /* DNS rebinding of the proxy */
-        {"127.0.0.1:7420", NULL, "http://evil.example", false, true},
-        {"evil.example", NULL, "http://localhost", false, true}, /* DNS rebinding of the node */
+        {"127.0.0.1:7420", nullptr, "http://evil.example", false, true},
+        {"evil.example", nullptr, "http://localhost", false, true}, /* DNS rebinding of the node */
     };
     const struct slice names[] = {slice_of("baton.example")};
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct csrf_headers headers = {
             .host = slice_of(rows[i].host),
             .origin = slice_of(rows[i].origin),
             .page_origin = slice_of(rows[i].page_origin),
             .user_agent = slice_of("Mozilla/5.0"),
         };
-        if ((csrf_refuse(&headers, names, 1) == NULL) != rows[i].passes ||
-            (csrf_refuse(&headers, NULL, 0) == NULL) != rows[i].passes_with_tokens) {
+        if ((csrf_refuse(&headers, names, 1) == nullptr) != rows[i].passes ||
+            (csrf_refuse(&headers, nullptr, 0) == nullptr) != rows[i].passes_with_tokens) {
             fail_msg("row %zu", i);
         }
     }
@@ -216,5 +216,5 @@ int main(void)
         cmocka_unit_test(a_link_of_another_site_may_open_a_page),
         cmocka_unit_test(a_host_of_any_length_and_bytes_is_looked_at_safely),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

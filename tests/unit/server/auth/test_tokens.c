@@ -20,7 +20,7 @@
 static struct tokens *parse(const char *text)
 {
     struct error_text error = {{0}};
-    struct tokens *tokens = NULL;
+    struct tokens *tokens = nullptr;
     enum error failed = tokens_parse(slice_of(text), &tokens, &error);
     assert_string_equal(error.text, "");
     assert_int_equal(failed, ERROR_NONE);
@@ -107,7 +107,7 @@ static void quotas_of_agents_and_schedules_imply_those_of_hosts_and_lists(void *
         {"a lock * " A " max_schedules=500", TOKEN_NO_QUOTA, 500000},
         {"a lock * " A " max_agents=200 max_host_agents=64 max_listed_jobs=7", 64, 7},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct tokens *tokens;
         struct error_text error;
         assert_int_equal(tokens_parse(slice_of(cases[i].line), &tokens, &error), ERROR_NONE);
@@ -165,12 +165,12 @@ static void a_wrong_line_is_named_and_not_repeated(void **state)
         {"a read * " A "\na read * " B, "line 2: the name duplicates an earlier line"},
         {"a read * " A "\nb read * " A, "line 2: the secret duplicates an earlier line"},
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         struct error_text error;
         struct tokens *tokens;
         assert_int_equal(tokens_parse(slice_of(wrong[i].line), &tokens, &error), ERROR_INVALID);
         assert_null(tokens);
-        if (strncmp(error.text, wrong[i].says, strlen(wrong[i].says)) != 0 || strstr(error.text, "SECRET ") != NULL) {
+        if (strncmp(error.text, wrong[i].says, strlen(wrong[i].says)) != 0 || strstr(error.text, "SECRET ") != nullptr) {
             assert_string_equal(error.text, wrong[i].says);
         }
     }
@@ -266,7 +266,7 @@ static const char *roles(const struct tokens *tokens)
     static char text[4];
     for (size_t i = 0; i < 3; i++) {
         const struct token *token = tokens_find(tokens, (struct slice){.base = (const uint8_t *)"abc" + i, .len = 1});
-        text[i] = "-rla"[token == NULL ? 0 : token->permit.role];
+        text[i] = "-rla"[token == nullptr ? 0 : token->permit.role];
     }
     return text;
 }
@@ -302,7 +302,7 @@ static void a_reload_applies_valid_lines_and_keeps_mistyped_tokens(void **state)
         {"", "alr", "f: it contains no token"},
         {"# " LINE_A "b lok * " B "\n", "alr", "f: line 2"},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct tokens *tokens = parse(BEFORE);
         for (int round = 0; round < 2; round++) {
             struct error_text fault;
@@ -340,7 +340,7 @@ static void a_file_that_is_cut_off_within_a_new_line_changes_nothing(void **stat
     };
     struct tokens *tokens = parse(BEFORE);
     struct error_text fault;
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         for (struct slice text = slice_of(texts[i]); --text.len > strlen(LINE_A);) {
             struct tokens *valid;
             if (tokens_parse(text, &valid, &fault) != ERROR_NONE) {
@@ -429,5 +429,5 @@ int main(void)
         cmocka_unit_test(the_number_of_tracked_addresses_is_limited),
         cmocka_unit_test(a_network_of_ipv6_is_one_address),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

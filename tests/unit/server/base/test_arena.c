@@ -59,7 +59,7 @@ static void a_cleared_arena_is_small(void **state)
     }
     const void *small = arena_alloc(&arena, 8);
     const void *large = arena_alloc(&arena, LIMIT / 2);
-    assert_true(small != NULL && large != NULL);
+    assert_true(small != nullptr && large != nullptr);
     arena_clear(&arena);
     assert_non_null(arena.blocks);
     assert_ptr_equal(arena_alloc(&arena, 8), small); /* this block was kept, though it isn't the newest */
@@ -73,5 +73,5 @@ int main(void)
         cmocka_unit_test(allocations_never_move),
         cmocka_unit_test(a_cleared_arena_is_small),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -42,5 +42,5 @@ int main(void)
         cmocka_unit_test(each_day_of_ten_thousand_years_is_what_gmtime_says),
         cmocka_unit_test(times_out_of_range_are_clamped),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -304,7 +304,7 @@ static void golden_read(FILE *file, struct buffer *bytes)
         }
         digits[n++] = (char)c;
         if (n == 2) {
-            uint8_t byte = (uint8_t)strtoul(digits, NULL, 16);
+            uint8_t byte = (uint8_t)strtoul(digits, nullptr, 16);
             buffer_append(bytes, &byte, 1);
             n = 0;
         }
@@ -317,11 +317,11 @@ void assert_golden(const char *name, struct slice bytes)
     buffer_init(&path);
     buffer_printf(&path, "%s/%s.hex%c", GOLDEN_DIR, name, 0);
     FILE *file = fopen((const char *)path.base, "r");
-    if (file == NULL && getenv("GOLDEN_WRITE") != NULL) {
+    if (file == nullptr && getenv("GOLDEN_WRITE") != nullptr) {
         golden_write((const char *)path.base, bytes);
         file = fopen((const char *)path.base, "r");
     }
-    if (file == NULL) {
+    if (file == nullptr) {
         fail_msg("there is no golden file %s", (const char *)path.base);
     }
     struct buffer golden;
@@ -349,14 +349,14 @@ uint8_t *exact_copy(const uint8_t *bytes, size_t len)
 
 bool aborts(void (*run)(void *arg), void *arg)
 {
-    (void)fflush(NULL);
+    (void)fflush(nullptr);
     pid_t child = fork();
     assert_true(child >= 0);
     if (child == 0) {
         const struct rlimit none = {0, 0};
         (void)setrlimit(RLIMIT_CORE, &none);
         (void)signal(SIGABRT, SIG_DFL);
-        if (freopen("/dev/null", "w", stderr) == NULL) {
+        if (freopen("/dev/null", "w", stderr) == nullptr) {
             _exit(1);
         }
         run(arg);

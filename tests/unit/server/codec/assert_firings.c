@@ -132,8 +132,8 @@ void assert_acquire_firing_equal(const struct acquire_command *a, const struct a
     assert_constraints_equal(&a->constraints, &b->constraints);
     assert_memory_equal(&a->parents, &b->parents, sizeof a->parents);
     assert_facts_equal(&a->facts, &b->facts);
-    assert_int_equal(a->declaration != NULL, b->declaration != NULL);
-    if (a->declaration != NULL && b->declaration != NULL) {
+    assert_int_equal(a->declaration != nullptr, b->declaration != nullptr);
+    if (a->declaration != nullptr && b->declaration != nullptr) {
         assert_declaration_equal(a->declaration, b->declaration);
     }
 }
@@ -166,8 +166,8 @@ static void assert_tick_equal(const struct tick_command *a, const struct tick_co
     for (size_t i = 0; i < a->n_instants; i++) {
         SAME(instants_s[i]);
     }
-    assert_int_equal(a->locals_s != NULL, b->locals_s != NULL);
-    for (size_t i = 0; a->locals_s != NULL && b->locals_s != NULL && i < a->n_instants; i++) {
+    assert_int_equal(a->locals_s != nullptr, b->locals_s != nullptr);
+    for (size_t i = 0; a->locals_s != nullptr && b->locals_s != nullptr && i < a->n_instants; i++) {
         SAME(locals_s[i]);
     }
 }
@@ -288,12 +288,12 @@ void assert_outcome_firings_equal(const struct outcome *a, const struct outcome 
     SAME(n_affected);
     SAME(cover);
     assert_notes_equal(&a->notes, &b->notes);
-    assert_int_equal(a->timetable != NULL, b->timetable != NULL);
-    if (a->timetable != NULL && b->timetable != NULL) {
+    assert_int_equal(a->timetable != nullptr, b->timetable != nullptr);
+    if (a->timetable != nullptr && b->timetable != nullptr) {
         assert_timetable_view_equal(a->timetable, b->timetable);
     }
-    assert_int_equal(a->firing != NULL, b->firing != NULL);
-    if (a->firing != NULL && b->firing != NULL) {
+    assert_int_equal(a->firing != nullptr, b->firing != nullptr);
+    if (a->firing != nullptr && b->firing != nullptr) {
         assert_firing_view_equal(a->firing, b->firing);
     }
 }

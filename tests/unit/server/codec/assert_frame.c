@@ -74,8 +74,8 @@ static void assert_install_snapshot_equal(const struct frame_install_snapshot *a
 
 static void assert_permit_equal(const struct permit *a, const struct permit *b)
 {
-    assert_int_equal(a == NULL, b == NULL);
-    if (a == NULL || b == NULL) {
+    assert_int_equal(a == nullptr, b == nullptr);
+    if (a == nullptr || b == nullptr) {
         return;
     }
     assert_slice_equal(a->name, b->name);

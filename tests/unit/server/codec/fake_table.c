@@ -169,7 +169,7 @@ static void assert_schedule_equal(const struct schedule_image *a, const struct s
 enum error lock_table_load_table(struct lock_table *table, const struct table_image *image)
 {
     table->tables++;
-    if (table->expected != NULL) {
+    if (table->expected != nullptr) {
         assert_table_equal(&table->expected->table, image);
     }
     return ERROR_NONE;
@@ -186,7 +186,7 @@ static size_t touch(struct slice slice)
 
 enum error lock_table_load_group(struct lock_table *table, const struct group_image *image)
 {
-    if (table->expected != NULL) {
+    if (table->expected != nullptr) {
         const struct group_image *expected = &table->expected->groups[table->groups];
         assert_slice_equal(expected->name, image->name);
         assert_int_equal(expected->slots, image->slots);
@@ -219,7 +219,7 @@ enum error lock_table_load_fleet_item(struct lock_table *table, const struct fle
 
 enum error lock_table_load_freeze(struct lock_table *table, const struct freeze_image *image)
 {
-    if (table->expected != NULL) {
+    if (table->expected != nullptr) {
         const struct freeze_image *expected = &table->expected->freezes[table->freezes];
         assert_slice_equal(expected->scope, image->scope);
         assert_slice_equal(expected->actor, image->actor);
@@ -235,7 +235,7 @@ enum error lock_table_load_freeze(struct lock_table *table, const struct freeze_
 
 enum error lock_table_load_schedule(struct lock_table *table, const struct schedule_image *image)
 {
-    if (table->expected != NULL) {
+    if (table->expected != nullptr) {
         assert_schedule_equal(&table->expected->schedules[table->taken], image);
     }
     table->touched += touch(image->id) + touch(image->policy.policy.description) + touch(image->policy.policy.group);

@@ -56,7 +56,7 @@ bool fixture_decode(struct fixture *fixture, enum frame_kind kind, struct slice 
 
 enum error fixture_decode_untold(struct fixture *fixture, enum frame_kind kind, struct slice body)
 {
-    return decode(fixture, kind, body, NULL);
+    return decode(fixture, kind, body, nullptr);
 }
 
 bool fixture_round_trip(struct fixture *fixture, const struct frame *frame)

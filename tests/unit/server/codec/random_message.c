@@ -30,7 +30,7 @@ static int64_t random_number(struct message_source *source)
                                      -(INT64_C(1) << 40),
                                      INT64_MAX};
     if (chance(source, 1, 3)) {
-        return near_one_of(source, bounds, sizeof bounds / sizeof bounds[0]);
+        return near_one_of(source, bounds, _Countof(bounds));
     }
     return (int64_t)sample_below(&source->random, chance(source, 1, 2) ? 4 : 32);
 }
@@ -47,9 +47,9 @@ static struct slice random_text(struct message_source *source)
         return slice_of("");
     }
     if (chance(source, 9, 10)) {
-        return slice_of(texts[sample_below(&source->random, sizeof texts / sizeof texts[0])]);
+        return slice_of(texts[sample_below(&source->random, _Countof(texts))]);
     }
-    size_t len = (size_t)near_one_of(source, lengths, sizeof lengths / sizeof lengths[0]);
+    size_t len = (size_t)near_one_of(source, lengths, _Countof(lengths));
     struct slice text = sample_long(&source->arena, len);
     uint8_t *bytes = (uint8_t *)text.base;
     if (chance(source, 1, 4)) {
@@ -64,9 +64,9 @@ static struct slice random_text(struct message_source *source)
 static void fill_value(struct message_source *source, const struct field *field, ProtobufCType type, void *value)
 {
     bool is_faulty = chance(source, source->fault_permille, 1000);
-    const struct rule *rule = is_faulty ? NULL : field->rule;
+    const struct rule *rule = is_faulty ? nullptr : field->rule;
     if (type == PROTOBUF_C_TYPE_MESSAGE) {
-        CHECK(field->layout != NULL);
+        CHECK(field->layout != nullptr);
         *(void **)value = random_message(source, field->layout);
     } else if (type == PROTOBUF_C_TYPE_BOOL) {
         *(protobuf_c_boolean *)value = chance(source, 3, 4);
@@ -98,7 +98,7 @@ static void fill_list(struct message_source *source, const struct field *field, 
     if (chance(source, source->fault_permille, 1000)) {
         n = (field->most_items != 0 ? field->most_items : LIMIT_PARENTS) + sample_below(&source->random, 2);
     }
-    size_t size = field->layout != NULL ? sizeof(void *) : field_item_size(field, proto);
+    size_t size = field->layout != nullptr ? sizeof(void *) : field_item_size(field, proto);
     uint8_t *items = arena_alloc(&source->arena, n * size);
     for (size_t i = 0; i < n; i++) {
         fill_value(source, field, proto->type, items + i * size);

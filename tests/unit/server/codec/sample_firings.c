@@ -186,7 +186,7 @@ void sample_firings_outcomes(struct arena *arena, struct frame_outcomes *outcome
         {.timetable = view, .is_timetable_gone = true},
         {.firing = &view->triggers[0]},
     };
-    const size_t n = sizeof all / sizeof all[0];
+    const size_t n = _Countof(all);
     struct frame_operation_result *results = arena_alloc(arena, n * sizeof *results);
     for (size_t i = 0; i < n; i++) {
         results[i] = (struct frame_operation_result){.number = 1 + i, .status = OPERATION_APPLIED, .outcome = all[i]};

@@ -236,7 +236,7 @@ void sample_newer_frames(struct arena *arena, struct sample_frame *samples, size
     reasons[0] = (struct frame_health_reason){
         slice_of("disk_low"), slice_of("n2"),      slice_of("Free space."), 30000,          false,         5,
         slice_of("h2"),       slice_of("trigger"), slice_of("job"),         slice_of("h3"), slice_of("n3")};
-    reasons[1] = (struct frame_health_reason){slice_of("certificate_expiring"), slice_of(NULL), slice_of("Soon."),
+    reasons[1] = (struct frame_health_reason){slice_of("certificate_expiring"), slice_of(nullptr), slice_of("Soon."),
                                               .is_note = true};
     sample_add(samples, count, "health", FRAME_HEALTH)->health =
         (struct frame_health){.reasons = reasons, .n_reasons = 2};

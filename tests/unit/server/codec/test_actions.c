@@ -29,7 +29,7 @@ static const struct command commands[] = {
                  60000},
      .origin = {TEXT("bob"), TEXT("known"), TEXT("admin")}},
 };
-#define N_COMMANDS (sizeof commands / sizeof commands[0])
+#define N_COMMANDS _Countof(commands)
 
 static void the_commands_keep_their_bytes(void **state)
 {
@@ -37,7 +37,7 @@ static void the_commands_keep_their_bytes(void **state)
     struct entry entry = {.rules_version = 6, .commands = commands, .n_commands = N_COMMANDS};
     entry_encode(&entry, &f->body);
     assert_golden("entry_actions", buffer_slice(&f->body));
-    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, nullptr), ERROR_NONE);
     for (size_t i = 0; i < N_COMMANDS; i++) {
         struct command copy;
         assert_true(copy_command(&f->sample_arena, &entry.commands[i], &copy));
@@ -56,7 +56,7 @@ static void the_causes_of_an_ack_are_bounded(void **state)
         bool is_taken;
     } cases[] = {
         {sizeof hashes - ACK_CAUSE_BYTES, true}, {sizeof hashes, false}, {ACK_CAUSE_BYTES + 1, false}, {0, false}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         const struct command ack = {COMMAND_PUT_ACK,
                                     .put_ack = {TEXT("j"), .causes = {.base = hashes, .len = cases[i].len}}};
         assert_int_equal(fixture_command_is_taken(*state, ack), cases[i].is_taken);
@@ -80,9 +80,9 @@ static void a_snapshot_keeps_actions_and_acks(void **state)
     struct snapshot_decoder *decoder = snapshot_decoder_open(copy);
     assert_int_equal(lock_table_snapshot_fleet_items(snapshot), 4);
     while (snapshot_encoder_next(encoder, &f->body)) {
-        assert_int_equal(snapshot_decoder_chunk(decoder, buffer_slice(&f->body), NULL), ERROR_NONE);
+        assert_int_equal(snapshot_decoder_chunk(decoder, buffer_slice(&f->body), nullptr), ERROR_NONE);
     }
-    assert_int_equal(snapshot_decoder_finish(decoder, NULL), ERROR_NONE);
+    assert_int_equal(snapshot_decoder_finish(decoder, nullptr), ERROR_NONE);
     snapshot_encoder_close(encoder);
     snapshot_decoder_close(decoder);
     lock_table_release_snapshot(table, snapshot);
@@ -100,5 +100,5 @@ int main(void)
         cmocka_unit_test_setup_teardown(the_causes_of_an_ack_are_bounded, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_snapshot_keeps_actions_and_acks, fixture_setup, fixture_teardown),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

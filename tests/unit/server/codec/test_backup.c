@@ -62,7 +62,7 @@ static struct lock_table *make_table(void)
          .put_freeze =
              {.scope = slice_of("db-*"), .actor = slice_of("ops"), .reason = slice_of("moving"), .ttl_ms = 60000}},
     };
-    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+    for (size_t i = 0; i < _Countof(commands); i++) {
         apply(table, i + 1, &commands[i]);
     }
     return table;
@@ -207,5 +207,5 @@ int main(void)
         TEST(what_follows_the_end_is_refused),
         TEST(a_newer_format_is_another_version),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

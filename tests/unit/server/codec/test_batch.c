@@ -416,5 +416,5 @@ int main(void)
         TEST(more_results_than_renewals_are_refused),
         TEST(nested_results_are_refused_at_any_depth),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -213,7 +213,7 @@ static void a_policy_is_set_and_deleted_by_a_proper_name(void **state)
     struct command delete = {.kind = COMMAND_DELETE_SCHEDULE};
     const struct slice names[] = {text_of(f, LIMIT_NAME_BYTES), text_of(f, LIMIT_NAME_BYTES + 1), slice_of("a/b"),
                                   slice_of("")};
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; i < _Countof(names); i++) {
         put.put_schedule.schedule_id = delete.delete_schedule.schedule_id = names[i];
         assert_int_equal(fixture_command_is_taken(f, put), i == 0);
         assert_int_equal(fixture_command_is_taken(f, delete), i == 0);
@@ -329,5 +329,5 @@ int main(void)
         TEST(a_hostile_revocation_is_refused),
         TEST(rules_are_raised_to_versions_that_this_build_knows),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -495,5 +495,5 @@ int main(void)
         TEST_NEWER(an_entrys_feature_version_covers_its_commands),
         TEST(garbage_is_invalid_and_not_another_version),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -85,7 +85,7 @@ static void expect_survives_the_log(struct fixture *f, const struct command *com
     struct entry entry;
     buffer_clear(&f->body);
     entry_encode(&(struct entry){.commands = command, .n_commands = 1}, &f->body);
-    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, nullptr), ERROR_NONE);
     assert_command_equal(&entry.commands[0], command);
 }
 
@@ -273,5 +273,5 @@ int main(void)
         TEST(hostile_notes_are_refused),
         TEST(lists_of_a_timetable_are_bounded),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -46,7 +46,7 @@ static const struct command commands[] = {
      .acquire = {TEXT("n"), TEXT("h1"), .idempotency_key = TEXT("k"), .has_ttl = true, .ttl_ms = 9000}},
     {COMMAND_PUT_NOTIFIER, .put_notifier = {TEXT("n"), 1, TEXT("{}"), .bound_holder = TEXT("h1")}},
 };
-#define N_COMMANDS (sizeof commands / sizeof commands[0])
+#define N_COMMANDS _Countof(commands)
 
 static void the_commands_keep_their_bytes(void **state)
 {
@@ -56,7 +56,7 @@ static void the_commands_keep_their_bytes(void **state)
     buffer_init(&again);
     entry_encode(&entry, &f->body);
     assert_golden("entry_fleet", buffer_slice(&f->body));
-    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, nullptr), ERROR_NONE);
     entry_encode(&entry, &again);
     assert_slice_equal(buffer_slice(&again), buffer_slice(&f->body));
     buffer_close(&again);
@@ -74,7 +74,7 @@ static void the_details_of_a_report_keep_their_bytes(void **state)
     struct entry entry = {.rules_version = 6, .commands = newer, .n_commands = 2};
     entry_encode(&entry, &f->body);
     assert_golden("entry_reports", buffer_slice(&f->body));
-    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, nullptr), ERROR_NONE);
     assert_slice_equal(entry.commands[0].heartbeat.report.definitions, slice_of("0123abcd"));
 }
 
@@ -92,7 +92,7 @@ static void causes_keep_their_bytes(void **state)
     struct entry entry = {.rules_version = RULES_VERSION_CAUSES, .commands = newer, .n_commands = 2};
     entry_encode(&entry, &f->body);
     assert_golden("entry_causes", buffer_slice(&f->body));
-    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, nullptr), ERROR_NONE);
 }
 
 static void host_facts_keep_their_bytes(void **state)
@@ -104,7 +104,7 @@ static void host_facts_keep_their_bytes(void **state)
     struct entry entry = {.rules_version = 7, .commands = newer, .n_commands = 2};
     entry_encode(&entry, &f->body);
     assert_golden("entry_host_facts", buffer_slice(&f->body));
-    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, nullptr), ERROR_NONE);
 }
 
 static void the_prefixes_of_a_rejection_survive_the_log(void **state)
@@ -115,7 +115,7 @@ static void the_prefixes_of_a_rejection_survive_the_log(void **state)
     newer.heartbeat.report.rejection_prefixes = slice_of("db.*web.*");
     struct entry entry = {.rules_version = 8, .commands = &newer, .n_commands = 1};
     entry_encode(&entry, &f->body);
-    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, nullptr), ERROR_NONE);
     assert_true(slice_equal(entry.commands[0].heartbeat.report.rejection_prefixes, slice_of("db.*web.*")));
 }
 
@@ -148,9 +148,9 @@ static void a_snapshot_keeps_all_of_it(void **state)
     struct snapshot_decoder *decoder = snapshot_decoder_open(copy);
     assert_int_equal(lock_table_snapshot_fleet_items(snapshot), 5);
     while (snapshot_encoder_next(encoder, &f->body)) {
-        assert_int_equal(snapshot_decoder_chunk(decoder, buffer_slice(&f->body), NULL), ERROR_NONE);
+        assert_int_equal(snapshot_decoder_chunk(decoder, buffer_slice(&f->body), nullptr), ERROR_NONE);
     }
-    assert_int_equal(snapshot_decoder_finish(decoder, NULL), ERROR_NONE);
+    assert_int_equal(snapshot_decoder_finish(decoder, nullptr), ERROR_NONE);
     snapshot_encoder_close(encoder);
     snapshot_decoder_close(decoder);
     lock_table_release_snapshot(table, snapshot);
@@ -220,5 +220,5 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_frame_has_a_bounded_number_of_agents, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_health_report_is_bounded, fixture_setup, fixture_teardown),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

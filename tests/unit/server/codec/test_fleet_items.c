@@ -19,9 +19,9 @@ static struct lock_table *copy_by_snapshot(struct lock_table *table)
     struct snapshot_encoder *encoder = snapshot_encoder_open(snapshot);
     struct snapshot_decoder *decoder = snapshot_decoder_open(copy);
     while (snapshot_encoder_next(encoder, &chunk)) {
-        assert_int_equal(snapshot_decoder_chunk(decoder, buffer_slice(&chunk), NULL), ERROR_NONE);
+        assert_int_equal(snapshot_decoder_chunk(decoder, buffer_slice(&chunk), nullptr), ERROR_NONE);
     }
-    assert_int_equal(snapshot_decoder_finish(decoder, NULL), ERROR_NONE);
+    assert_int_equal(snapshot_decoder_finish(decoder, nullptr), ERROR_NONE);
     snapshot_encoder_close(encoder);
     snapshot_decoder_close(decoder);
     lock_table_release_snapshot(table, snapshot);
@@ -81,5 +81,5 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(the_newest_removals_are_kept_and_survive_a_snapshot),
                                        cmocka_unit_test(planned_pauses_and_their_actions_survive_a_snapshot)};
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -118,7 +118,7 @@ static void alter_every_byte(struct fixture *f, const struct frame *sample)
                 buffer_clear(&again);
                 arena_clear(&second_arena);
                 frame_encode(&f->frame, &again);
-                assert_int_equal(frame_decode(sample->kind, buffer_slice(&again), &second_arena, &second, NULL),
+                assert_int_equal(frame_decode(sample->kind, buffer_slice(&again), &second_arena, &second, nullptr),
                                  ERROR_NONE);
                 assert_frame_equal(&f->frame, &second);
             }
@@ -296,7 +296,7 @@ static void an_append_entries_full_of_the_longest_entries_fits_and_is_not_copied
     frame_encode(&frame, &f->body);
     arena_close(&f->arena);
     arena_init(&f->arena, 16384);
-    assert_int_equal(frame_decode(FRAME_APPEND_ENTRIES, buffer_slice(&f->body), &f->arena, &f->frame, NULL),
+    assert_int_equal(frame_decode(FRAME_APPEND_ENTRIES, buffer_slice(&f->body), &f->arena, &f->frame, nullptr),
                      ERROR_NONE);
     assert_frame_equal(&frame, &f->frame);
     const uint8_t *first = f->frame.append_entries.entries[0].data.base;
@@ -410,5 +410,5 @@ int main(void)
         TEST(texts_one_byte_too_long_are_refused),
         TEST(a_body_over_the_bound_of_its_kind_is_refused_unread),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

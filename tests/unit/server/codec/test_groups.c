@@ -32,7 +32,7 @@ static void a_group_has_a_valid_name_and_a_bounded_number_of_slots(void **state)
                                   slice_of(""),
                                   slice_of("*"),
                                   slice_of("a*")};
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; i < _Countof(names); i++) {
         struct command gone = {.kind = COMMAND_DELETE_GROUP, .delete_group = {.name = names[i]}};
         assert_int_equal(fixture_command_is_taken(f, put_group(names[i], 1)), i == 0);
         assert_int_equal(fixture_command_is_taken(f, gone), i == 0);
@@ -111,20 +111,20 @@ static void a_freeze_has_an_actor_a_reason_and_an_end(void **state)
         .scope = slice_of("*"), .actor = slice_of("root"), .reason = slice_of("w\xc3\xa4rtung"), .ttl_ms = 1};
     const struct slice actors[] = {text_of(f, LIMIT_NAME_BYTES), text_of(f, LIMIT_NAME_BYTES + 1), slice_of(""),
                                    slice_of("a b"), slice_of("\xc3\xa4")};
-    for (size_t i = 0; i < sizeof actors / sizeof actors[0]; i++) {
+    for (size_t i = 0; i < _Countof(actors); i++) {
         struct command put = good;
         put.put_freeze.actor = actors[i];
         assert_int_equal(fixture_command_is_taken(f, put), i == 0);
     }
     const struct slice reasons[] = {text_of(f, LIMIT_REASON_BYTES), text_of(f, LIMIT_REASON_BYTES + 1), slice_of(""),
                                     (struct slice){0}, slice_of("\xff")};
-    for (size_t i = 0; i < sizeof reasons / sizeof reasons[0]; i++) {
+    for (size_t i = 0; i < _Countof(reasons); i++) {
         struct command put = good;
         put.put_freeze.reason = reasons[i];
         assert_int_equal(fixture_command_is_taken(f, put), i == 0);
     }
     const uint64_t ttls_ms[] = {1, LIMIT_FREEZE_MS, 0, LIMIT_FREEZE_MS + 1, UINT64_MAX};
-    for (size_t i = 0; i < sizeof ttls_ms / sizeof ttls_ms[0]; i++) {
+    for (size_t i = 0; i < _Countof(ttls_ms); i++) {
         struct command put = good;
         put.put_freeze.ttl_ms = ttls_ms[i];
         assert_int_equal(fixture_command_is_taken(f, put), i < 2);
@@ -249,7 +249,7 @@ static void refusals_come_with_their_group_or_freeze(void **state)
     const enum outcome_code codes[] = {OUTCOME_GROUP_FULL, OUTCOME_UNKNOWN_GROUP, OUTCOME_GROUP_IN_USE, OUTCOME_FROZEN};
     const struct freeze_view freeze = {
         .scope = slice_of("*"), .actor = slice_of("r"), .reason = slice_of("w"), .ttl_ms = 1};
-    for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++) {
+    for (size_t i = 0; i < _Countof(codes); i++) {
         bool is_frozen = codes[i] == OUTCOME_FROZEN;
         struct outcome outcome = {.code = codes[i],
                                   .has_group = !is_frozen,
@@ -348,7 +348,7 @@ static void each_of_the_cores_own_codes_reaches_another_member(void **state)
 #define X(name, text) OUTCOME_##name,
     static const enum outcome_code codes[] = {OUTCOME_CORE_TABLE(X)};
 #undef X
-    for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++) {
+    for (size_t i = 0; i < _Countof(codes); i++) {
         const struct outcome sent = {
             .code = codes[i],
             .has_group = outcome_awaits_turn(codes[i]),
@@ -398,5 +398,5 @@ int main(void)
         TEST(each_of_the_cores_own_codes_reaches_another_member),
         TEST(an_acknowledgement_travels_as_a_freeze),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

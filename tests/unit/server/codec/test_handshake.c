@@ -21,7 +21,7 @@ static const struct frame *sample_of(const struct fixture *f, const char *name)
         }
     }
     fail();
-    return NULL;
+    return nullptr;
 }
 
 static void encode_frame(void *arg)
@@ -135,5 +135,5 @@ int main(void)
         TEST(a_hello_carries_hints_of_printable_hosts),
         TEST(the_versions_of_this_build_are_ranges_that_a_hello_may_state),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

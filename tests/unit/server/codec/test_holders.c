@@ -168,5 +168,5 @@ int main(void)
         TEST(an_invalid_reference_to_shared_holders_aborts_the_sender),
         TEST(hostile_sharing_is_refused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

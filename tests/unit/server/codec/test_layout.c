@@ -28,7 +28,7 @@ static void list_add(struct layout_list *list, const struct layout *layout)
     assert_true(list->n < LAYOUTS_MAX);
     list->items[list->n++] = layout;
     for (size_t i = 0; i < layout->n_fields; i++) {
-        if (layout->fields[i].layout != NULL) {
+        if (layout->fields[i].layout != nullptr) {
             list_add(list, layout->fields[i].layout);
         }
     }
@@ -48,7 +48,7 @@ static void list_all(struct layout_list *list)
                                           &removal_image_layout, &planned_pause_layout,  &downtime_layout,
                                           &lost_periods_layout};
     list->n = 0;
-    for (size_t i = 0; i < sizeof roots / sizeof roots[0]; i++) {
+    for (size_t i = 0; i < _Countof(roots); i++) {
         list_add(list, roots[i]);
     }
     for (enum command_kind kind = COMMAND_LEADER; kind <= last_kind(); kind++) {
@@ -97,11 +97,11 @@ static const char *member_mistake(const struct layout *layout, const struct fiel
         return "a flag is a bool, and does not go with a pointer or a list";
     }
     if (field->value.size == 0) {
-        return field->layout != NULL && size == layout->size ? NULL : "it has no member";
+        return field->layout != nullptr && size == layout->size ? nullptr : "it has no member";
     }
     size_t expected = field->is_pointer ? sizeof(void *) : is_list ? size * field->most_items : size;
     bool fits = field->value.size == expected && field->value.offset + field->value.size <= layout->size;
-    return fits ? NULL : "its member has another type";
+    return fits ? nullptr : "its member has another type";
 }
 
 static const char *row_mistake(const struct layout *layout, const struct field *field,
@@ -111,17 +111,17 @@ static const char *row_mistake(const struct layout *layout, const struct field *
         return "its row has another name, or is out of order";
     }
     if (field->is_custom) {
-        return NULL;
+        return nullptr;
     }
     bool is_message = proto->type == PROTOBUF_C_TYPE_MESSAGE;
-    if (is_message ? field->layout == NULL || field->layout->descriptor != proto->descriptor : field->layout != NULL) {
+    if (is_message ? field->layout == nullptr || field->layout->descriptor != proto->descriptor : field->layout != nullptr) {
         return "its nested layout is not that of its message";
     }
     if (is_message && proto->label == PROTOBUF_C_LABEL_OPTIONAL && field->flag.size == 0 && !field->is_pointer &&
-        field->layout->is_empty == NULL) {
+        field->layout->is_empty == nullptr) {
         return "nothing says when it is absent";
     }
-    if (field->rule != NULL && (field->rule->has_syntax != NULL) != (proto->type == PROTOBUF_C_TYPE_BYTES)) {
+    if (field->rule != nullptr && (field->rule->has_syntax != nullptr) != (proto->type == PROTOBUF_C_TYPE_BYTES)) {
         return "its rule is for another type";
     }
     return member_mistake(layout, field, proto);
@@ -140,7 +140,7 @@ static void each_field_of_a_message_has_a_row_of_its_type(void **state)
         }
         for (size_t k = 0; k < layout->n_fields; k++) {
             const char *mistake = row_mistake(layout, &layout->fields[k], &descriptor->fields[k]);
-            if (mistake != NULL) {
+            if (mistake != nullptr) {
                 fail_msg("%s.%s: %s", descriptor->name, descriptor->fields[k].name, mistake);
             }
         }
@@ -360,5 +360,5 @@ int main(void)
         cmocka_unit_test(the_shared_hash_covers_every_constraint_that_is_not_per_host),
         cmocka_unit_test(holders_differ_by_any_of_their_fields),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

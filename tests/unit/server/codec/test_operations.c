@@ -181,7 +181,7 @@ static void a_frame_that_would_take_more_memory_than_it_may_is_refused(void **st
     for (size_t limit = needed / 16; limit < needed; limit += needed / 16) {
         arena_close(&f->arena);
         arena_init(&f->arena, limit);
-        assert_int_not_equal(frame_decode(frame.kind, buffer_slice(&f->body), &f->arena, &f->frame, NULL), ERROR_NONE);
+        assert_int_not_equal(frame_decode(frame.kind, buffer_slice(&f->body), &f->arena, &f->frame, nullptr), ERROR_NONE);
         assert_true(f->arena.used <= limit);
     }
 }
@@ -328,9 +328,9 @@ static void more_runs_than_slots_are_refused(void **state)
     struct frame frame = {.kind = FRAME_OUTCOMES, .outcomes = {.results = &result, .n_results = 1}};
     assert_true(fixture_round_trip(f, &frame));
     /* Increase the two-byte lengths of the result and the outcome, and append one more run. */
-    uint8_t *result_len = NULL;
-    for (uint8_t *p = f->body.base; result_len == NULL; p++) {
-        result_len = p[0] == 0x1a && p[3] == 0x09 ? p + 1 : NULL;
+    uint8_t *result_len = nullptr;
+    for (uint8_t *p = f->body.base; result_len == nullptr; p++) {
+        result_len = p[0] == 0x1a && p[3] == 0x09 ? p + 1 : nullptr;
     }
     const size_t more = sizeof("\x6a\x12" RUN) - 1;
     for (int i = 0; i < 2; i++) {
@@ -362,5 +362,5 @@ int main(void)
         TEST(hostile_outcomes_are_refused),
         TEST(more_runs_than_slots_are_refused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -41,7 +41,7 @@ static void a_permit_round_trips_within_its_limits(void **state)
         prefixes[i] = sample_long(&f->sample_arena, LIMIT_NAME_BYTES);
     }
     struct permit permit = {.name = prefixes[0], .role = PERMIT_READ, .prefixes = prefixes, .n_prefixes = 1};
-    assert_true(permit_is_taken(f, NULL));
+    assert_true(permit_is_taken(f, nullptr));
     assert_true(permit_is_taken(f, &permit));
     permit.role = PERMIT_ADMIN;
     permit.n_prefixes = LIMIT_TOKEN_PREFIXES;
@@ -118,5 +118,5 @@ int main(void)
         cmocka_unit_test_setup_teardown(hostile_permits_are_refused, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_batch_encodes_its_bound_holder_once, fixture_setup, fixture_teardown),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

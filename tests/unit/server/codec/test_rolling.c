@@ -114,16 +114,16 @@ struct script {
 };
 
 static const struct script scripts[] = {
-    {RULES_VERSION_ROLLING, rolling_commands, sizeof rolling_commands / sizeof rolling_commands[0], "entry_rolling",
+    {RULES_VERSION_ROLLING, rolling_commands, _Countof(rolling_commands), "entry_rolling",
      "chunks_rolling"},
-    {RULES_VERSION_ROUNDS, round_commands, sizeof round_commands / sizeof round_commands[0], "entry_rounds",
+    {RULES_VERSION_ROUNDS, round_commands, _Countof(round_commands), "entry_rounds",
      "chunks_rounds"},
-    {RULES_VERSION_PLANNED_EXPIRY, script_commands, sizeof script_commands / sizeof script_commands[0], "entry_scripts",
+    {RULES_VERSION_PLANNED_EXPIRY, script_commands, _Countof(script_commands), "entry_scripts",
      "chunks_scripts"},
-    {RULES_VERSION_SIDES, side_commands, sizeof side_commands / sizeof side_commands[0], "entry_sides", "chunks_sides"},
-    {12, seen_commands, sizeof seen_commands / sizeof seen_commands[0], "entry_seen", "chunks_seen"},
+    {RULES_VERSION_SIDES, side_commands, _Countof(side_commands), "entry_sides", "chunks_sides"},
+    {12, seen_commands, _Countof(seen_commands), "entry_seen", "chunks_seen"},
 };
-#define N_SCRIPTS (sizeof scripts / sizeof scripts[0])
+#define N_SCRIPTS _Countof(scripts)
 
 static void the_commands_keep_their_bytes(void **state)
 {
@@ -154,7 +154,7 @@ static void malformed_commands_are_not_sent(void **state)
         {ASKS("c", "a"), .has_stage = true, .stage = LIMIT_STAGE + 1},
         {ASKS("c", "a"), .wait_age = WAIT_LONG + 1},
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         assert_false(fixture_command_is_taken(*state, (struct command){COMMAND_ACQUIRE, .acquire = wrong[i]}));
     }
     assert_false(fixture_command_is_taken(
@@ -190,7 +190,7 @@ static struct lock_table *table_of_commands(struct fixture *f, const struct scri
         if (command.kind == COMMAND_PUT_TIMETABLE) {
             command.put_timetable.facts.declared_hash =
                 timetable_instants_hash(&command.put_timetable.declaration.definition);
-        } else if (command.kind == COMMAND_ACQUIRE && command.acquire.declaration != NULL) {
+        } else if (command.kind == COMMAND_ACQUIRE && command.acquire.declaration != nullptr) {
             command.acquire.facts.declared_hash = timetable_instants_hash(&command.acquire.declaration->definition);
         }
         lock_table_apply(table, &next, &command, &result.outcome);
@@ -211,11 +211,11 @@ static void assert_snapshot_is_complete(struct fixture *f, const struct script *
     struct buffer chunks;
     buffer_init(&chunks);
     while (snapshot_encoder_next(encoder, &f->body)) {
-        assert_int_equal(snapshot_decoder_chunk(decoder, buffer_slice(&f->body), NULL), ERROR_NONE);
+        assert_int_equal(snapshot_decoder_chunk(decoder, buffer_slice(&f->body), nullptr), ERROR_NONE);
         buffer_append(&chunks, (const uint8_t[]){(uint8_t)f->body.len, (uint8_t)(f->body.len >> 8)}, 2);
         buffer_append(&chunks, f->body.base, f->body.len);
     }
-    assert_int_equal(snapshot_decoder_finish(decoder, NULL), ERROR_NONE);
+    assert_int_equal(snapshot_decoder_finish(decoder, nullptr), ERROR_NONE);
     assert_golden(script->snapshot_file, buffer_slice(&chunks));
     buffer_close(&chunks);
     snapshot_encoder_close(encoder);
@@ -243,5 +243,5 @@ int main(void)
         cmocka_unit_test_setup_teardown(an_unknown_obstacle_is_refused, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(outcomes_and_a_snapshot_keep_all_of_it, fixture_setup, fixture_teardown),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -304,5 +304,5 @@ int main(void)
         TEST(a_schedule_that_the_table_refuses_ends_the_load),
         TEST(a_failure_of_the_tables_final_check_fails_the_load),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -158,5 +158,5 @@ int main(void)
         TEST(outages_are_bounded),
         TEST(values_that_cannot_be_rendered_are_refused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

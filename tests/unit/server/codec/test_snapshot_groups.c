@@ -188,7 +188,7 @@ static void chunks_out_of_order_missing_or_twice_are_refused(void **state)
         {TABLE, GROUPS, FREEZES, SCHEDULES, FREEZES, ALL},
         {TABLE, TABLE, GROUPS, FREEZES, SCHEDULES, ALL},
     };
-    for (size_t i = 0; i < sizeof orders / sizeof orders[0]; i++) {
+    for (size_t i = 0; i < _Countof(orders); i++) {
         struct lock_table table = {0};
         assert_int_equal(decode_in_order(f, &table, orders[i]), i == 0 ? ERROR_NONE : ERROR_CORRUPT);
         assert_true(table.groups <= 2 && table.freezes <= 2 && table.taken <= 1);
@@ -268,7 +268,7 @@ static void unknown_fields_give_a_version_error(void **state)
         NEWER(SCHEDULES, "\x7a\0"), /* an unknown kind of item */
 #undef NEWER
     };
-    for (size_t i = 0; i < sizeof newer / sizeof newer[0]; i++) {
+    for (size_t i = 0; i < _Countof(newer); i++) {
         struct slice bytes = {.base = (const uint8_t *)newer[i].bytes, .len = newer[i].len};
         assert_int_equal(chunks_decode_with(f, &table, newer[i].chunk, bytes), ERROR_VERSION);
     }
@@ -348,5 +348,5 @@ int main(void)
         TEST(a_group_or_a_freeze_that_the_table_refuses_ends_the_load),
         TEST(groups_under_rules_that_have_none_abort_their_writer),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

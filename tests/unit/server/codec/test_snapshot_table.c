@@ -234,9 +234,9 @@ static struct lock_table *copy_by_snapshot(struct lock_table *table)
     struct buffer chunk;
     buffer_init(&chunk);
     while (snapshot_encoder_next(encoder, &chunk)) {
-        assert_int_equal(snapshot_decoder_chunk(decoder, buffer_slice(&chunk), NULL), ERROR_NONE);
+        assert_int_equal(snapshot_decoder_chunk(decoder, buffer_slice(&chunk), nullptr), ERROR_NONE);
     }
-    assert_int_equal(snapshot_decoder_finish(decoder, NULL), ERROR_NONE);
+    assert_int_equal(snapshot_decoder_finish(decoder, nullptr), ERROR_NONE);
     buffer_close(&chunk);
     snapshot_decoder_close(decoder);
     snapshot_encoder_close(encoder);
@@ -280,7 +280,7 @@ static void go_there_and_back(uint64_t seed, uint32_t rules_version)
 {
     struct sample_random random = {.state = seed};
     struct release_command newest = {.token = 0};
-    struct lock_table *tables[2] = {lock_table_open(), NULL};
+    struct lock_table *tables[2] = {lock_table_open(), nullptr};
     struct outcome outcome;
     apply_one(tables[0], &(struct apply_context){.index = 1},
               &(struct command){.kind = COMMAND_RULES, .rules = {.version = rules_version}}, &outcome);
@@ -346,5 +346,5 @@ int main(void)
         cmocka_unit_test(a_table_loaded_from_format_1_takes_groups_once_its_rules_are_raised),
         cmocka_unit_test(an_empty_table_comes_back),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -191,7 +191,7 @@ static void a_read_index_request_has_a_bounded_number_of_schedules(void **state)
     assert_false(fixture_decode(f, FRAME_READ_INDEX, buffer_slice(&f->body)));
     frame.read_index.n_waiting_of = 1;
     const struct slice bad[] = {slice_of(""), slice_of("a/b"), sample_long(&f->sample_arena, LIMIT_NAME_BYTES + 1)};
-    for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
+    for (size_t i = 0; i < _Countof(bad); i++) {
         schedules[0] = bad[i];
         assert_false(frame_is_taken(f, &frame));
     }
@@ -250,5 +250,5 @@ int main(void)
         TEST(a_read_index_result_has_a_bounded_number_of_counts),
         TEST(malformed_waiter_queries_and_counts_are_refused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

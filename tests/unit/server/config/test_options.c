@@ -20,12 +20,12 @@ static const char *const *environment_rows; /* name, value, …, NULL */
 
 static char *environment(const char *name)
 {
-    for (size_t i = 0; environment_rows != NULL && environment_rows[i] != NULL; i += 2) {
+    for (size_t i = 0; environment_rows != nullptr && environment_rows[i] != nullptr; i += 2) {
         if (strcmp(environment_rows[i], name) == 0) {
             return (char *)environment_rows[i + 1];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Parses the words of `line`, which has no quotes. */
@@ -36,7 +36,7 @@ static enum options_verdict parse(struct options *options, const char *line, str
     char *argv[ARGUMENTS + 1] = {program};
     int argc = 1;
     (void)snprintf(words, sizeof words, "%s", line);
-    for (char *word = strtok(words, " "); word != NULL; word = strtok(NULL, " ")) {
+    for (char *word = strtok(words, " "); word != nullptr; word = strtok(nullptr, " ")) {
         assert_true(argc < ARGUMENTS);
         argv[argc++] = word;
     }
@@ -59,7 +59,7 @@ static void without_a_flag_it_is_a_single_node_on_loopback(void **state)
     assert_int_equal(options.heartbeat_ms, 50);
     assert_int_equal(options.commit_timeout_ms, 5000);
     assert_int_equal(options.request_timeout_ms, 10000);
-    assert_int_equal(options_resolve(&options, NULL, &endpoints, &error), ERROR_NONE);
+    assert_int_equal(options_resolve(&options, nullptr, &endpoints, &error), ERROR_NONE);
     assert_string_equal(endpoints.http.host, "127.0.0.1");
     assert_int_equal(endpoints.http.port, 7420);
     assert_string_equal(endpoints.raft.host, "127.0.0.1");
@@ -116,7 +116,7 @@ static void flags_override_the_environment(void **state)
                                        "",
                                        "BATON_COMMIT_TIMEOUT",
                                        "777",
-                                       NULL};
+                                       nullptr};
     struct options options;
     struct error_text error;
     environment_rows = rows;
@@ -127,7 +127,7 @@ static void flags_override_the_environment(void **state)
     assert_int_equal(options.log_level, LOG_LEVEL_INFO); /* empty counts as unset */
     assert_int_equal(options.commit_timeout_ms, 777);
     options_close(&options);
-    static const char *const bad[] = {"BATON_HEARTBEAT", "soon", NULL};
+    static const char *const bad[] = {"BATON_HEARTBEAT", "soon", nullptr};
     environment_rows = bad;
     assert_int_equal(parse(&options, "", &error), OPTIONS_WRONG);
     assert_non_null(strstr(error.text, "BATON_HEARTBEAT"));
@@ -135,7 +135,7 @@ static void flags_override_the_environment(void **state)
     /* The flag wins, so the invalid variable isn't parsed. */
     assert_int_equal(parse(&options, "--heartbeat 20", &error), OPTIONS_RUN);
     options_close(&options);
-    environment_rows = NULL;
+    environment_rows = nullptr;
 }
 
 static enum options_verdict parse_environment(struct options *options, const char *const *rows,
@@ -143,7 +143,7 @@ static enum options_verdict parse_environment(struct options *options, const cha
 {
     environment_rows = rows;
     enum options_verdict verdict = parse(options, "", error);
-    environment_rows = NULL;
+    environment_rows = nullptr;
     return verdict;
 }
 
@@ -160,12 +160,12 @@ static void variables_are_trimmed(void **state)
                                        "/nowhere/my data ",
                                        "BATON_TOKENS",
                                        "\r",
-                                       NULL};
+                                       nullptr};
     struct options options;
     struct error_text error;
     assert_int_equal(parse_environment(&options, rows, &error), OPTIONS_RUN);
     assert_string_equal(options.node, "n1");
-    assert_true(options.heartbeat_ms == 20 && options.insecure && options.tokens_file == NULL);
+    assert_true(options.heartbeat_ms == 20 && options.insecure && options.tokens_file == nullptr);
     assert_string_equal(options.data_dir, "/nowhere/my data");
     options_close(&options);
 }
@@ -185,7 +185,7 @@ static void variables_may_be_quoted_and_in_any_case(void **state)
                                        "DEBUG",
                                        "BATON_LOG_FORMAT",
                                        "JSON",
-                                       NULL};
+                                       nullptr};
     struct options options;
     struct error_text error;
     assert_int_equal(parse_environment(&options, rows, &error), OPTIONS_RUN);
@@ -194,7 +194,7 @@ static void variables_may_be_quoted_and_in_any_case(void **state)
     assert_true(options.insecure && !options.fleetlock);
     assert_true(options.log_level == LOG_LEVEL_DEBUG && options.log_format == LOG_WRITER_JSON);
     options_close(&options);
-    static const char *const commented[] = {"BATON_DATA_DIR", "/nowhere/data # the large disk", NULL};
+    static const char *const commented[] = {"BATON_DATA_DIR", "/nowhere/data # the large disk", nullptr};
     assert_int_equal(parse_environment(&options, commented, &error), OPTIONS_WRONG);
     assert_non_null(strstr(error.text, "a line of its own"));
     options_close(&options);
@@ -211,7 +211,7 @@ static void a_directory_that_ends_in_a_space_is_kept(void **state)
     struct options options;
     struct error_text error;
     enum options_verdict verdict =
-        parse_environment(&options, (const char *const[]){"BATON_DATA_DIR", spaced, NULL}, &error);
+        parse_environment(&options, (const char *const[]){"BATON_DATA_DIR", spaced, nullptr}, &error);
     assert_int_equal(rmdir(spaced), 0);
     assert_int_equal(verdict, OPTIONS_RUN);
     assert_string_equal(options.data_dir, spaced);
@@ -224,8 +224,8 @@ static void a_control_character_in_a_path_is_named(void **state)
     static const char *const names[] = {"BATON_DATA_DIR", "BATON_TOKENS", "BATON_TLS_CA", "BATON_CLUSTER_KEY_FILE"};
     struct options options;
     struct error_text error;
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        assert_int_equal(parse_environment(&options, (const char *const[]){names[i], "data\r", NULL}, &error),
+    for (size_t i = 0; i < _Countof(names); i++) {
+        assert_int_equal(parse_environment(&options, (const char *const[]){names[i], "data\r", nullptr}, &error),
                          OPTIONS_WRONG);
         assert_non_null(strstr(error.text, names[i]));
         assert_non_null(strstr(error.text, "carriage return (\\r), after \"data\""));
@@ -293,13 +293,13 @@ static void what_is_not_understood_is_refused_by_name(void **state)
         {"--join http://", "--join"},
         {"--rejoin h:7420", "--rejoin"},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct options options;
         struct error_text error;
         if (parse(&options, rows[i][0], &error) != OPTIONS_WRONG) {
             fail_msg("taken: %s", rows[i][0]);
         }
-        if (strstr(error.text, rows[i][1]) == NULL || strchr(error.text, '\n') != NULL) {
+        if (strstr(error.text, rows[i][1]) == nullptr || strchr(error.text, '\n') != nullptr) {
             fail_msg("%s: %s", rows[i][0], error.text);
         }
         options_close(&options);
@@ -329,7 +329,7 @@ static void help_and_version_go_before_the_rest(void **state)
                                         "--version",
                                         "exit codes:\n  0 ",
                                         "  65  "};
-    for (size_t i = 0; i < sizeof named / sizeof named[0]; i++) {
+    for (size_t i = 0; i < _Countof(named); i++) {
         assert_non_null(strstr(text, named[i]));
     }
 }
@@ -347,15 +347,15 @@ static void resolve(const char *line, const char *expected)
     if (parse(&options, line, &error) != OPTIONS_RUN) {
         fail_msg("%s: %s", line, error.text);
     }
-    if (options_resolve(&options, options.has_cluster ? &options.cluster : NULL, &endpoints, &error) != ERROR_NONE) {
-        if (expected != NULL || strchr(error.text, '\n') != NULL) {
+    if (options_resolve(&options, options.has_cluster ? &options.cluster : nullptr, &endpoints, &error) != ERROR_NONE) {
+        if (expected != nullptr || strchr(error.text, '\n') != nullptr) {
             fail_msg("%s: %s", line, error.text);
         }
     } else {
         spec_address_print(endpoints.http.host, endpoints.http.port, &http);
         spec_address_print(endpoints.raft.host, endpoints.raft.port, &raft);
         (void)snprintf(text, sizeof text, "%s %s %s", http.text, raft.text, endpoints.advertise_http.text);
-        if (expected == NULL) {
+        if (expected == nullptr) {
             fail_msg("%s: %s", line, text);
         }
         assert_string_equal(text, expected);
@@ -373,8 +373,8 @@ static void addresses_come_from_spec_unless_a_flag_says_otherwise(void **state)
     resolve("--node n1 --cluster n1=h --insecure --http 10.0.0.1:1 --raft [fd00::1]:2 --advertise-http [fd00::2]:3",
             "10.0.0.1:1 [fd00::1]:2 [fd00::2]:3");
     resolve("--http 127.0.0.1:8000 --raft 127.0.0.1:8001", "127.0.0.1:8000 127.0.0.1:8001 127.0.0.1:8000");
-    resolve("--http 127.0.0.1:7421", NULL); /* both on one port */
-    resolve("--node n3 --cluster n1=h,n2=i --insecure", NULL);
+    resolve("--http 127.0.0.1:7421", nullptr); /* both on one port */
+    resolve("--node n3 --cluster n1=h,n2=i --insecure", nullptr);
 }
 
 static void a_joining_node_needs_a_reachable_address(void **state)
@@ -392,7 +392,7 @@ static void a_joining_node_needs_a_reachable_address(void **state)
         {"http://127.0.0.1,http://10.0.0.1/", "localhost", false},
         {"https://[fd00::1]:7420", "::1", false},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct options options;
         struct error_text error;
         struct replica_member self = {.name = "n4", .host = rows[i].host};
@@ -400,7 +400,7 @@ static void a_joining_node_needs_a_reachable_address(void **state)
         (void)snprintf(line, sizeof line, "--join %s", rows[i].join);
         assert_int_equal(parse(&options, line, &error), OPTIONS_RUN);
         assert_int_equal(options_check_join(&options, &self, &error), rows[i].is_right ? ERROR_NONE : ERROR_INVALID);
-        assert_true(rows[i].is_right || strstr(error.text, "--cluster n4=HOST") != NULL);
+        assert_true(rows[i].is_right || strstr(error.text, "--cluster n4=HOST") != nullptr);
         options_close(&options);
     }
 }
@@ -443,18 +443,18 @@ static void beyond_loopback_protection_is_demanded(void **state)
         "--node n1 --cluster n1=127.0.0.1,n2=10.0.0.2", /* dials beyond loopback */
         "--node n1 --cluster n1=10.0.0.1,n2=10.0.0.2 --http 127.0.0.1:1 --raft 127.0.0.1:2",
     };
-    for (size_t i = 0; i < sizeof open_rows / sizeof open_rows[0]; i++) {
-        resolve(open_rows[i], NULL);
+    for (size_t i = 0; i < _Countof(open_rows); i++) {
+        resolve(open_rows[i], nullptr);
     }
     resolve("--raft :7421 --insecure", "127.0.0.1:7420 :7421 127.0.0.1:7420");
     (void)snprintf(line, sizeof line, "--raft :7421 --cluster-key-file %s", path);
     resolve(line, "127.0.0.1:7420 :7421 127.0.0.1:7420");
     (void)snprintf(line, sizeof line, "--node n1 --cluster n1=10.0.0.1 --cluster-key-file %s", path);
-    resolve(line, NULL); /* HTTP would be exposed without API tokens */
+    resolve(line, nullptr); /* HTTP would be exposed without API tokens */
     char tokens[64];
     tokens_file_make(tokens);
     (void)snprintf(line, sizeof line, "--node n1 --cluster n1=10.0.0.1 --tokens %s", tokens);
-    resolve(line, NULL); /* Raft would be exposed without a cluster key */
+    resolve(line, nullptr); /* Raft would be exposed without a cluster key */
     (void)snprintf(line, sizeof line, "--node n1 --cluster n1=10.0.0.1 --cluster-key-file %s --tokens %s", path,
                    tokens);
     resolve(line, ":7420 :7421 10.0.0.1:7420");
@@ -475,7 +475,7 @@ static void a_key_file_must_be_long_enough_and_private(void **state)
         {31, 0600, OPTIONS_WRONG},   {32, 0600, OPTIONS_RUN}, {4096, 0400, OPTIONS_RUN},
         {4097, 0600, OPTIONS_WRONG}, {32, 0640, OPTIONS_RUN}, {32, 0604, OPTIONS_WRONG},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct options options;
         struct error_text error;
         char path[64];
@@ -532,5 +532,5 @@ int main(void)
         cmocka_unit_test(a_key_file_must_be_long_enough_and_private),
         cmocka_unit_test(another_key_goes_with_the_first),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -50,7 +50,7 @@ static void every_form_of_a_member_is_understood(void **state)
         {"0=127.0.0.1:07420", "0 127.0.0.1 7420 7421"},
         {"a=my_host", "a my_host 7420 7421"},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct spec spec;
         struct error_text error;
         assert_int_equal(spec_parse(slice_of(rows[i][0]), &spec, &error), ERROR_NONE);
@@ -71,7 +71,7 @@ static void everything_else_is_refused_with_a_sentence(void **state)
         "a=h;b=i",    "a=h,a=i", "a=h,b=h", "a=h:1,b=H:1", "a=h:1,b=h:2",   "a=h:1:9,b=h:8:1",
         "a=h: 1",     "a=h:+1",  "a=h:1 ",  "a==h",        "a=[127.0.0.1]",
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         struct spec spec;
         struct error_text error = {{0}};
         if (spec_parse(slice_of(wrong[i]), &spec, &error) != ERROR_INVALID) {
@@ -133,18 +133,18 @@ static void addresses_are_read_and_printed(void **state)
         {"0.0.0.0:80", "0.0.0.0", "0.0.0.0:80"},
         {"[::]:80", "::", "[::]:80"},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct address address;
         struct address_text text;
-        assert_int_equal(spec_address_parse(rows[i][0], &address, NULL), ERROR_NONE);
+        assert_int_equal(spec_address_parse(rows[i][0], &address, nullptr), ERROR_NONE);
         assert_string_equal(address.host, rows[i][1]);
         spec_address_print(address.host, address.port, &text);
         assert_string_equal(text.text, rows[i][2]);
     }
     static const char *const wrong[] = {"", "7420", "h", "h:", "h:0", "h:65536", "::1:7420", "[::1]", "[h]:1", "h:1:2"};
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         struct address address;
-        assert_int_equal(spec_address_parse(wrong[i], &address, NULL), ERROR_INVALID);
+        assert_int_equal(spec_address_parse(wrong[i], &address, nullptr), ERROR_INVALID);
     }
 }
 
@@ -155,11 +155,11 @@ static void loopback_is_told_from_the_rest(void **state)
                                            "localhost", "LocalHost",   "n1.localhost", "::ffff:127.0.0.1"};
     static const char *const others[] = {"",     "0.0.0.0",           "::",         "128.0.0.1",       "10.0.0.1",
                                          "host", "localhost.example", "1localhost", "::ffff:10.0.0.1", "::2"};
-    for (size_t i = 0; i < sizeof loopback / sizeof loopback[0]; i++) {
+    for (size_t i = 0; i < _Countof(loopback); i++) {
         assert_true(host_is_loopback(loopback[i]));
         assert_false(host_is_any(loopback[i]));
     }
-    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+    for (size_t i = 0; i < _Countof(others); i++) {
         assert_false(host_is_loopback(others[i]));
     }
     assert_true(host_is_any("") && host_is_any("0.0.0.0") && host_is_any("::") && host_is_any("0::0"));
@@ -172,9 +172,9 @@ static void equality_is_that_of_sets(void **state)
     struct spec a;
     struct spec b;
     struct spec c;
-    assert_int_equal(spec_parse(slice_of("n1=h:1,n2=i:1"), &a, NULL), ERROR_NONE);
-    assert_int_equal(spec_parse(slice_of("n2=i:1:2,n1=h:1:2"), &b, NULL), ERROR_NONE);
-    assert_int_equal(spec_parse(slice_of("n1=h:1,n2=i:1:3"), &c, NULL), ERROR_NONE);
+    assert_int_equal(spec_parse(slice_of("n1=h:1,n2=i:1"), &a, nullptr), ERROR_NONE);
+    assert_int_equal(spec_parse(slice_of("n2=i:1:2,n1=h:1:2"), &b, nullptr), ERROR_NONE);
+    assert_int_equal(spec_parse(slice_of("n1=h:1,n2=i:1:3"), &c, nullptr), ERROR_NONE);
     assert_true(spec_equal(&a, &b));
     assert_false(spec_equal(&a, &c));
     spec_close(&a);
@@ -194,5 +194,5 @@ int main(void)
         cmocka_unit_test(loopback_is_told_from_the_rest),
         cmocka_unit_test(equality_is_that_of_sets),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -58,7 +58,7 @@ void firings_open_version(struct fixture *f, uint32_t rules_version)
                 OUTCOME_DONE);
     f->wall_ahead_ms = (T0_S - 30) * 1000LL - (int64_t)f->now_ms;
     f->wall_is_agreed = true;
-    lock_table_observe(f->table, hear, NULL);
+    lock_table_observe(f->table, hear, nullptr);
     heard[0] = 0;
 }
 
@@ -171,11 +171,11 @@ struct command firings_acquire_command(struct fixture *f, struct firing_ask ask)
     (void)snprintf(key, sizeof key, "made-%u", ++f->keys);
     instant_render(T0_S + ask.at_s, name);
     bool is_unnamed = ask.wants_firing || ask.is_bare;
-    const char *occurrence = ask.occurrence != NULL ? ask.occurrence : name;
+    const char *occurrence = ask.occurrence != nullptr ? ask.occurrence : name;
     struct acquire_command acquire = {.schedule_id = slice_of("job"),
-                                      .holder = slice_of(ask.holder != NULL ? ask.holder : "h1"),
-                                      .idempotency_key = slice_of(ask.key != NULL ? ask.key : key),
-                                      .occurrence = slice_of(is_unnamed ? NULL : occurrence),
+                                      .holder = slice_of(ask.holder != nullptr ? ask.holder : "h1"),
+                                      .idempotency_key = slice_of(ask.key != nullptr ? ask.key : key),
+                                      .occurrence = slice_of(is_unnamed ? nullptr : occurrence),
                                       .has_ttl = true,
                                       .ttl_ms = MINUTE_MS,
                                       .wants_firing = ask.wants_firing,
@@ -183,14 +183,14 @@ struct command firings_acquire_command(struct fixture *f, struct firing_ask ask)
                                       .declaration = ask.declaration};
     struct timetable_plan plan;
     bool has_timetable = lock_table_plan(f->table, acquire.schedule_id, &plan);
-    if (ask.declaration != NULL) {
+    if (ask.declaration != nullptr) {
         acquire.facts = facts_of_declaration(f, &ask.declaration->definition);
         if (!has_timetable || !(plan.definition.is_enforced || ask.declaration->keeps_existing)) {
             plan.definition = ask.declaration->definition;
             has_timetable = true;
         }
     }
-    if (has_timetable && ask.occurrence == NULL) {
+    if (has_timetable && ask.occurrence == nullptr) {
         int64_t current_s = instant_after(&plan.definition, firings_wall_ms(f) / 1000) - period_s(&plan.definition);
         firings_resolve(&plan.definition, is_unnamed ? current_s : T0_S + ask.at_s, &acquire.facts);
     }

@@ -66,9 +66,9 @@ const struct outcome *fixture_acquire(struct fixture *fixture, struct ask ask)
     (void)snprintf(key, sizeof key, "made-%u", ++fixture->keys);
     struct command command = {.kind = COMMAND_ACQUIRE};
     command.acquire = (struct acquire_command){
-        .schedule_id = slice_of(ask.id == NULL ? "job" : ask.id),
-        .holder = slice_of(ask.holder == NULL ? "h1" : ask.holder),
-        .idempotency_key = slice_of(ask.key == NULL ? key : ask.key),
+        .schedule_id = slice_of(ask.id == nullptr ? "job" : ask.id),
+        .holder = slice_of(ask.holder == nullptr ? "h1" : ask.holder),
+        .idempotency_key = slice_of(ask.key == nullptr ? key : ask.key),
         .occurrence = slice_of(ask.occurrence),
         .metadata = slice_of(ask.metadata),
         .has_ttl = ask.ttl_ms != 0,
@@ -115,9 +115,9 @@ const struct outcome *fixture_delete(struct fixture *fixture, const char *id)
 const struct outcome *fixture_revoke(struct fixture *fixture, struct revoke_ask ask)
 {
     struct command command = {.kind = COMMAND_REVOKE};
-    command.revoke = (struct revoke_command){.schedule_id = slice_of(ask.id == NULL ? "job" : ask.id),
-                                             .actor = slice_of(ask.actor == NULL ? "ops" : ask.actor),
-                                             .reason = slice_of(ask.reason == NULL ? "why" : ask.reason),
+    command.revoke = (struct revoke_command){.schedule_id = slice_of(ask.id == nullptr ? "job" : ask.id),
+                                             .actor = slice_of(ask.actor == nullptr ? "ops" : ask.actor),
+                                             .reason = slice_of(ask.reason == nullptr ? "why" : ask.reason),
                                              .token = ask.token,
                                              .force = ask.force};
     return fixture_apply(fixture, &command);
@@ -254,7 +254,7 @@ struct policy policy_full(void)
 struct run_view fixture_kept_run(struct fixture *fixture, uint64_t token)
 {
     static struct run_view runs[LIMIT_RUNS_PER_SCHEDULE + LIMIT_SLOTS];
-    size_t n = lock_table_runs(fixture->table, slice_of("job"), sizeof runs / sizeof runs[0], runs);
+    size_t n = lock_table_runs(fixture->table, slice_of("job"), _Countof(runs), runs);
     for (size_t i = 0; i < n; i++) {
         if (runs[i].token == token) {
             return runs[i];
@@ -272,7 +272,7 @@ void expect_code(const struct outcome *outcome, enum outcome_code code)
 void expect_text(struct slice slice, const char *text)
 {
     if (!slice_equal(slice, slice_of(text))) {
-        fail_msg("expected \"%s\", got \"%.*s\"", text == NULL ? "(absent)" : text, SLICE_PRINT(slice));
+        fail_msg("expected \"%s\", got \"%.*s\"", text == nullptr ? "(absent)" : text, SLICE_PRINT(slice));
     }
 }
 

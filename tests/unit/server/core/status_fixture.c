@@ -51,7 +51,7 @@ const char *look(struct fixture *f)
         assert_false(status_count_step(f->table, &count, now_of(f), &match));
     }
     assert_memory_equal(count.counts, scan.counts, sizeof scan.counts);
-    job_summary_begin(&summary, f->table, NULL, slice_of("job"));
+    job_summary_begin(&summary, f->table, nullptr, slice_of("job"));
     bool is_job = finish_summary(f);
     assert_string_equal(ids, is_job ? "job " : "");
     assert_true(!is_job || scan.counts[job.state] == 1);
@@ -62,11 +62,11 @@ void beat(struct fixture *f, struct beat given)
 {
     const struct agent_report report = {.version = slice_of("1"),
                                         .forget_after_ms = HOUR_MS,
-                                        .jobs = slice_of(given.jobs != NULL ? given.jobs : "job\n"),
+                                        .jobs = slice_of(given.jobs != nullptr ? given.jobs : "job\n"),
                                         .cannot_start = slice_of(given.cannot_start ? "job no such file\n" : "")};
     const struct command command = {.kind = COMMAND_HEARTBEAT,
                                     .heartbeat = {.host = slice_of(given.host),
-                                                  .agent = slice_of(given.agent != NULL ? given.agent : "a"),
+                                                  .agent = slice_of(given.agent != nullptr ? given.agent : "a"),
                                                   .report = report,
                                                   .is_stopping = given.is_stopping}};
     expect_code(fixture_apply(f, &command), OUTCOME_DONE);

@@ -48,8 +48,8 @@ static void a_grant_without_extras_has_none(void **state)
     fixture_open(&f);
     const struct outcome *outcome = fixture_acquire(&f, (struct ask){.ttl_ms = MINUTE_MS});
     expect_code(outcome, OUTCOME_DONE);
-    expect_text(outcome->grant.occurrence, NULL);
-    expect_text(outcome->grant.metadata, NULL);
+    expect_text(outcome->grant.occurrence, nullptr);
+    expect_text(outcome->grant.metadata, nullptr);
     assert_int_equal(outcome->grant.attempt, 0);
     fixture_close(&f);
 }
@@ -81,10 +81,10 @@ static void other_schedules_are_other_locks(void **state)
     struct fixture f;
     fixture_open(&f);
     static const char *const ids[] = {"a", "b", "A", "aa", "a.", "a:1"};
-    for (size_t i = 0; i < sizeof ids / sizeof ids[0]; i++) {
+    for (size_t i = 0; i < _Countof(ids); i++) {
         assert_int_equal(fixture_grant(&f, (struct ask){.id = ids[i], .ttl_ms = MINUTE_MS}), i + 1);
     }
-    for (size_t i = 0; i < sizeof ids / sizeof ids[0]; i++) {
+    for (size_t i = 0; i < _Countof(ids); i++) {
         const struct outcome *outcome = fixture_acquire(&f, (struct ask){.id = ids[i], .ttl_ms = MINUTE_MS});
         expect_code(outcome, OUTCOME_LOCK_HELD);
         assert_int_equal(outcome->holders[0].token, i + 1);
@@ -235,7 +235,7 @@ static void a_field_over_its_limit_is_named_in_the_refusal(void **state)
         {&good.acquire.idempotency_key, "idempotency_key", false},
         {&good.acquire.occurrence, "occurrence", true},
     };
-    for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
+    for (size_t i = 0; i < _Countof(fields); i++) {
         struct slice before = *fields[i].at;
         fields[i].at->len++;
         expect_field(&f, &good, fields[i].field);
@@ -341,5 +341,5 @@ int main(void)
         cmocka_unit_test(a_view_shows_holder_and_last_run),
         cmocka_unit_test(only_a_plain_lock_can_be_left_to_expire),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

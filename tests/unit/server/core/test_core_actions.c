@@ -46,7 +46,7 @@ static void expect_actions(const struct fixture *f, struct action_query query, c
 {
     struct buffer text = {0};
     buffer_printf(&text, "=");
-    for (const struct action_image *action; (action = lock_table_next_action(f->table, &query)) != NULL;) {
+    for (const struct action_image *action; (action = lock_table_next_action(f->table, &query)) != nullptr;) {
         buffer_printf(&text, "%.*s:%.*s ", SLICE_PRINT(action->subject), SLICE_PRINT(action->origin.actor));
     }
     expect_text((struct slice){.base = text.base + 1, .len = text.len - 1}, expected);
@@ -81,7 +81,7 @@ static void a_query_selects_by_job_and_by_permit(void **state)
     static const char *const scopes[] = {"*", "db.*", "db.a", "db.a@h1", "db.ab", "web.*"};
     struct fixture f;
     fixture_open_newest(&f);
-    for (size_t i = 0; i < sizeof scopes / sizeof scopes[0]; i++) {
+    for (size_t i = 0; i < _Countof(scopes); i++) {
         assert_int_equal(apply(&f, signed_by(pause_of(scopes[i]), "x")), OUTCOME_DONE);
     }
     const struct command drain = {COMMAND_PUT_DRAIN,
@@ -153,7 +153,7 @@ static void acks_are_bounded_and_expired_ones_make_room(void **state)
     f.no_growth = true;
     assert_int_equal(apply(&f, ack_of("job5", 0)), OUTCOME_CAPACITY);
     struct command unexplained = ack_of("job5", 0);
-    unexplained.origin.reason = slice_of(NULL);
+    unexplained.origin.reason = slice_of(nullptr);
     assert_int_equal(apply(&f, unexplained), OUTCOME_INVALID_FIELD);
     expect_copy_is_equal(&f);
     fixture_close(&f);
@@ -230,5 +230,5 @@ int main(void)
         cmocka_unit_test(an_ack_is_answered_only_by_the_outcome_for_its_job),
         cmocka_unit_test(a_transfer_to_any_member_is_recorded_with_an_empty_subject),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

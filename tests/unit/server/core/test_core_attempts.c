@@ -142,7 +142,7 @@ static void no_more_messages_are_kept_than_the_limit_of_runs(void **state)
                     OUTCOME_LOCK_LOST);
     }
     for (uint64_t token = first; token <= first + LIMIT_RUNS_PER_SCHEDULE; token++) {
-        expect_text(fixture_kept_run(&f, token).report.message, token == first ? NULL : "late");
+        expect_text(fixture_kept_run(&f, token).report.message, token == first ? nullptr : "late");
     }
     fixture_close(&f);
 }
@@ -314,5 +314,5 @@ int main(void)
         cmocka_unit_test(a_future_floor_of_older_rules_is_ignored_and_replaced),
         cmocka_unit_test(clearing_forgets_all_but_what_is_running),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

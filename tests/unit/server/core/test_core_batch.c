@@ -54,7 +54,7 @@ static void each_renewal_is_decided_by_itself(void **state)
     expect_text(results[0].grant.schedule_id, "a");
     expect_text(results[0].grant.holder, "h1");
     expect_text(results[0].grant.occurrence, "o");
-    expect_text(results[0].grant.metadata, NULL);
+    expect_text(results[0].grant.metadata, nullptr);
     expect_code(&results[1], OUTCOME_LOCK_LOST);
     assert_true(results[1].has_run);
     assert_int_equal(results[1].run.outcome, RUN_FAILED);
@@ -143,7 +143,7 @@ static void the_largest_batch_has_room_for_all_its_results(void **state)
     uint64_t tokens[2];
     for (int i = 0; i < 2; i++) {
         memset(ids[i], 'a' + i, LIMIT_NAME_BYTES);
-        fixture_join(&f, ids[i], NULL, 2);
+        fixture_join(&f, ids[i], nullptr, 2);
         struct command command = {.kind = COMMAND_ACQUIRE};
         command.acquire = (struct acquire_command){.schedule_id = slice_of(ids[i]),
                                                    .holder = longest,
@@ -216,5 +216,5 @@ int main(void)
         cmocka_unit_test(the_largest_batch_has_room_for_all_its_results),
         cmocka_unit_test(the_outcome_of_a_batch_must_match_its_renewals),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

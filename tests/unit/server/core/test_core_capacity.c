@@ -157,7 +157,7 @@ static void a_command_that_adds_no_bytes_is_accepted_when_full(void **state)
     fixture_open(&f);
     const struct command longer = put_command_of("job", "some text");
     const struct command same = put_command_of("job", "same text");
-    const struct command shorter = put_command_of("job", NULL);
+    const struct command shorter = put_command_of("job", nullptr);
     const struct fullness full = {LIMIT_STATE_BYTES, 0};
     expect_code(fixture_apply(&f, &same), OUTCOME_DONE);
     expect_code(apply_nearly_full(&f, &longer, full), OUTCOME_DONE);
@@ -165,7 +165,7 @@ static void a_command_that_adds_no_bytes_is_accepted_when_full(void **state)
     expect_code(apply_nearly_full(&f, &longer, full), OUTCOME_CAPACITY);
     struct policy_view view;
     assert_true(lock_table_policy(f.table, slice_of("job"), &view));
-    expect_text(view.policy.description, NULL);
+    expect_text(view.policy.description, nullptr);
     f.no_growth = true;
     expect_code(fixture_apply(&f, &shorter), OUTCOME_DONE);
     expect_code(fixture_apply(&f, &longer), OUTCOME_CAPACITY);
@@ -192,8 +192,8 @@ static void a_revocation_needs_no_room(void **state)
         for (uint64_t token = first; token < first + 2; token++) {
             const struct run_view run = fixture_kept_run(&f, token);
             assert_int_equal(run.outcome, RUN_REVOKED);
-            expect_text(run.actor, room < 18 ? NULL : "me");
-            expect_text(run.reason, room < 18 ? NULL : "because");
+            expect_text(run.actor, room < 18 ? nullptr : "me");
+            expect_text(run.reason, room < 18 ? nullptr : "because");
         }
         struct lock_table *copy = table_copy(f.table);
         expect_equal_digests(f.table, copy);
@@ -237,7 +237,7 @@ static void a_release_without_room_keeps_all_but_its_message(void **state)
         expect_code(apply_nearly_full(&f, &release, (struct fullness){LIMIT_STATE_BYTES, room}), OUTCOME_DONE);
         const struct run_view run = fixture_kept_run(&f, release.release.token);
         assert_int_equal(run.report.exit_code, 7);
-        expect_text(run.report.message, room < 4 ? NULL : "text");
+        expect_text(run.report.message, room < 4 ? nullptr : "text");
         fixture_close(&f);
     }
 }
@@ -299,7 +299,7 @@ static void apply_acquire_of(struct fixture *f, uint64_t number)
 static void apply_put_of(struct fixture *f, uint64_t number)
 {
     struct numbered_id id = numbered(number);
-    const struct command command = put_command_of(id.text, NULL);
+    const struct command command = put_command_of(id.text, nullptr);
     apply_quickly(f, &command);
 }
 
@@ -386,12 +386,12 @@ static void the_limits_of_groups_and_pauses_explain_only_their_own_commands(void
     struct lock_table full = *f.table;
     full.groups.by_name.count = LIMIT_GROUPS;
     full.freezes.by_scope.count = LIMIT_FREEZES - 1;
-    expect_limit(&full, COMMAND_PUT_GROUP, NULL, "groups");
-    expect_limit(&full, COMMAND_PUT_FREEZE, NULL, NULL);
+    expect_limit(&full, COMMAND_PUT_GROUP, nullptr, "groups");
+    expect_limit(&full, COMMAND_PUT_FREEZE, nullptr, nullptr);
     full.groups.by_name.count = LIMIT_GROUPS - 1;
     full.freezes.by_scope.count = LIMIT_FREEZES;
-    expect_limit(&full, COMMAND_PUT_GROUP, NULL, NULL);
-    expect_limit(&full, COMMAND_PUT_FREEZE, NULL, "pauses");
+    expect_limit(&full, COMMAND_PUT_GROUP, nullptr, nullptr);
+    expect_limit(&full, COMMAND_PUT_FREEZE, nullptr, "pauses");
     fixture_close(&f);
 }
 
@@ -403,11 +403,11 @@ static void a_full_state_does_not_explain_a_command_that_may_use_the_reserve(voi
     struct lock_table full = *f.table;
     full.state_bytes = PLAIN_LIMIT;
     expect_limit(&full, COMMAND_ACQUIRE, "job", "state");
-    expect_limit(&full, COMMAND_PUT_GROUP, NULL, NULL);
-    expect_limit(&full, COMMAND_PUT_FREEZE, NULL, NULL);
-    expect_limit(&full, COMMAND_PUT_DRAIN, NULL, NULL);
-    expect_limit(&full, COMMAND_PUT_ACK, NULL, NULL);
-    expect_limit(&full, COMMAND_ADD_MEMBER, NULL, NULL);
+    expect_limit(&full, COMMAND_PUT_GROUP, nullptr, nullptr);
+    expect_limit(&full, COMMAND_PUT_FREEZE, nullptr, nullptr);
+    expect_limit(&full, COMMAND_PUT_DRAIN, nullptr, nullptr);
+    expect_limit(&full, COMMAND_PUT_ACK, nullptr, nullptr);
+    expect_limit(&full, COMMAND_ADD_MEMBER, nullptr, nullptr);
     fixture_close(&f);
 }
 
@@ -420,16 +420,16 @@ static void the_limits_of_names_and_timetables_explain_only_a_command_that_adds_
     full.n_schedules = LIMIT_SCHEDULES;
     const enum command_kind kinds[] = {COMMAND_ACQUIRE, COMMAND_PUT_SCHEDULE, COMMAND_PUT_TIMETABLE,
                                        COMMAND_PUT_NOTIFIER};
-    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++) {
+    for (size_t i = 0; i < _Countof(kinds); i++) {
         expect_limit(&full, kinds[i], "new", "names");
-        expect_limit(&full, kinds[i], "job", NULL);
+        expect_limit(&full, kinds[i], "job", nullptr);
     }
-    expect_limit(&full, COMMAND_TRIGGER, "new", NULL);
+    expect_limit(&full, COMMAND_TRIGGER, "new", nullptr);
     full = *f.table;
     full.index.timetables.count = LIMIT_TIMETABLES;
     expect_limit(&full, COMMAND_PUT_TIMETABLE, "new", "timetables");
-    expect_limit(&full, COMMAND_PUT_TIMETABLE, "job", NULL);
-    expect_limit(&full, COMMAND_ACQUIRE, "new", NULL); /* it has no declaration */
+    expect_limit(&full, COMMAND_PUT_TIMETABLE, "job", nullptr);
+    expect_limit(&full, COMMAND_ACQUIRE, "new", nullptr); /* it has no declaration */
     const struct declaration declaration = {.definition = every(MINUTELY)};
     const struct command declaring = {COMMAND_ACQUIRE, .acquire.declaration = &declaration};
     expect_text(slice_of(capacity_find_reached(&full, &declaring, slice_of("new"))), "timetables");
@@ -458,5 +458,5 @@ int main(void)
     /* This test takes minutes under a sanitizer, and other tests run the same code. */
     cmocka_set_skip_filter("a_million_*");
 #endif
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -63,8 +63,8 @@ static void apply_more(struct lock_table *table, const struct apply_context *con
             .schedule_id = id,
             .policy = {.margin_ms = chance % 20000, .max_ttl_ms = 70000, .slots = 1 + chance % 9, .max_attempts = 2}};
         command.put_schedule.policy.min_hold_ms = chance % 3 * 500;
-        command.put_schedule.policy.description = slice_of(chance % 2 == 0 ? "some text" : NULL);
-        command.put_schedule.policy.group = slice_of(chance / 900 % 3 == 0 ? NULL : chance % 2 == 0 ? "a" : "b");
+        command.put_schedule.policy.description = slice_of(chance % 2 == 0 ? "some text" : nullptr);
+        command.put_schedule.policy.group = slice_of(chance / 900 % 3 == 0 ? nullptr : chance % 2 == 0 ? "a" : "b");
         command.put_schedule.policy.expected_every_ms = chance / 17 % 2;
         break;
     case 1:
@@ -105,7 +105,7 @@ static void apply_entry(struct lock_table *table, uint64_t index)
     acquire.acquire = (struct acquire_command){.schedule_id = slice_of(id),
                                                .holder = slice_of(holder),
                                                .idempotency_key = slice_of(key),
-                                               .occurrence = slice_of(chance % 5 == 0 ? NULL : occurrence),
+                                               .occurrence = slice_of(chance % 5 == 0 ? nullptr : occurrence),
                                                .has_ttl = true,
                                                .ttl_ms = 30000 + chance % 30000};
     lock_table_advance(table, &context);
@@ -184,7 +184,7 @@ static void taking_snapshots_does_not_change_the_state(void **state)
     (void)state;
     struct lock_table *one = lock_table_open();
     struct lock_table *two = lock_table_open();
-    struct lock_table_snapshot *snapshot = NULL;
+    struct lock_table_snapshot *snapshot = nullptr;
     for (uint64_t index = 1; index <= ENTRIES; index++) {
         if (index % 40 == 3) {
             snapshot = lock_table_take_snapshot(two);
@@ -237,5 +237,5 @@ int main(void)
         cmocka_unit_test(taking_snapshots_does_not_change_the_state),
         cmocka_unit_test(a_view_and_a_digest_change_nothing),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

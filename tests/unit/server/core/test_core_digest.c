@@ -159,5 +159,5 @@ int main(void)
         cmocka_unit_test(the_digest_under_rules_2_never_changes),
         cmocka_unit_test(each_field_of_feature_version_2_changes_the_digest),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -86,7 +86,7 @@ static void a_request_whose_own_firing_is_out_of_range_makes_no_side(void **stat
     };
     static struct specimen specimen;
     const struct declaration declaration = {.definition = every(MINUTELY)};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         firings_open(&specimen.f);
         firings_at(&specimen.f, 0);
         struct command command = firings_acquire_command(&specimen.f, (struct firing_ask){.declaration = &declaration});
@@ -105,7 +105,7 @@ static void a_request_that_joins_a_rolling_job_keeps_the_existing_times_if_it_as
     const struct declaration hourly = {.definition = every(HOURLY), .keeps_existing = true};
     for (int joins = 0; joins <= 1; joins++) {
         firings_open(&f);
-        firings_add_job(&f, "job@h1", MINUTELY, slice_of(NULL));
+        firings_add_job(&f, "job@h1", MINUTELY, slice_of(nullptr));
         struct command command = firings_acquire_command(&f, (struct firing_ask){.declaration = &hourly});
         command.acquire.schedule_id = slice_of("job@h1");
         if (joins) {
@@ -128,5 +128,5 @@ int main(void)
         cmocka_unit_test(a_request_whose_own_firing_is_out_of_range_makes_no_side),
         cmocka_unit_test(a_request_that_joins_a_rolling_job_keeps_the_existing_times_if_it_asks_to),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -77,7 +77,7 @@ static void only_runs_with_a_meaningful_duration_count(void **state)
     run_for(&f, 40, RUN_ABANDONED);
     assert_int_equal(statistics_of(&f).n_runs, 1);
     assert_int_equal(statistics_of(&f).last_ms, 30);
-    (void)fixture_expire(&f, NULL);
+    (void)fixture_expire(&f, nullptr);
     assert_int_equal(statistics_of(&f).n_runs, 1); /* no entry has expired the lock yet */
     fixture_tick(&f);
     assert_int_equal(statistics_of(&f).n_runs, 2);
@@ -170,9 +170,9 @@ static void a_schedule_is_overdue_after_its_last_success(void **state)
     /* Changing the policy did not reset its creation time. */
     assert_int_equal(overdue_ms(&f), created_ms + HOUR_MS);
     f.now_ms += 500;
-    (void)fixture_run(&f, NULL, RUN_FAILED);
+    (void)fixture_run(&f, nullptr, RUN_FAILED);
     assert_int_equal(overdue_ms(&f), created_ms + HOUR_MS);
-    (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+    (void)fixture_run(&f, nullptr, RUN_SUCCEEDED);
     assert_int_equal(overdue_ms(&f), f.now_ms + HOUR_MS);
     f.now_ms += 700;
     uint64_t late = fixture_expire(&f, "o");
@@ -188,7 +188,7 @@ static void a_new_policy_counts_from_its_creation(void **state)
     (void)state;
     struct fixture f;
     fixture_open_newest(&f);
-    (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+    (void)fixture_run(&f, nullptr, RUN_SUCCEEDED);
     f.now_ms += HOUR_MS;
     expect_every(&f, MINUTE_MS);
     assert_int_equal(overdue_ms(&f), f.now_ms + MINUTE_MS);
@@ -219,5 +219,5 @@ int main(void)
         cmocka_unit_test(a_schedule_is_overdue_after_its_last_success),
         cmocka_unit_test(a_new_policy_counts_from_its_creation),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

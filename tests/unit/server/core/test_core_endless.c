@@ -148,7 +148,7 @@ static void an_endless_acquire_can_require_a_policy(void **state)
                                                 .needs_policy = true}};
     expect_code(fixture_apply(&f, &command), OUTCOME_FORBIDDEN);
     assert_int_equal(fixture_count(&f).schedules, 0);
-    fixture_join(&f, "job", NULL, 1);
+    fixture_join(&f, "job", nullptr, 1);
     expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
     fixture_close(&f);
 }
@@ -158,7 +158,7 @@ static void an_expiring_grant_is_listed_before_an_endless_one(void **state)
     (void)state;
     struct fixture f;
     fixture_open_newest(&f);
-    fixture_join(&f, "job", NULL, 2);
+    fixture_join(&f, "job", nullptr, 2);
     (void)hold(&f, "m1");
     uint64_t token = fixture_grant(&f, (struct ask){.holder = "h2", .ttl_ms = MINUTE_MS});
     expect_code(hold(&f, "m3"), OUTCOME_LOCK_HELD);
@@ -181,5 +181,5 @@ int main(void)
         cmocka_unit_test(an_endless_acquire_can_require_a_policy),
         cmocka_unit_test(an_expiring_grant_is_listed_before_an_endless_one),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -44,7 +44,7 @@ static void write_event(char line[200], const struct event *event)
         (void)snprintf(line, 200, "%s %.*s %llu %.*s", event->kind == EVENT_GRANTED ? "granted" : "renewed",
                        SLICE_PRINT(event->grant.schedule_id), (unsigned long long)event->grant.token,
                        SLICE_PRINT(event->grant.holder));
-        expect_text(event->grant.metadata, NULL);
+        expect_text(event->grant.metadata, nullptr);
         break;
     case EVENT_RELEASED:
         write_run(line, "released", &event->run);
@@ -155,7 +155,7 @@ static void refusals_and_repeats_emit_no_event(void **state)
     uint64_t token = fixture_grant(f, asked);
     expect_heard(&ear, "granted job 1 h1\n");
     expect_code(fixture_acquire(f, asked), OUTCOME_DONE);
-    expect_code(fixture_try(f, NULL), OUTCOME_LOCK_HELD);
+    expect_code(fixture_try(f, nullptr), OUTCOME_LOCK_HELD);
     expect_code(fixture_renew(f, "job", token, 1), OUTCOME_TTL_TOO_SHORT);
     expect_code(fixture_delete(f, "job"), OUTCOME_NOT_FOUND);
     expect_code(fixture_delete_group(f, "g"), OUTCOME_NOT_FOUND);
@@ -240,8 +240,8 @@ static void the_events_of_an_entry_have_a_fixed_order(void **state)
     expect_code(fixture_put_freeze(f, "z", 1000), OUTCOME_DONE);
     expect_code(fixture_put_freeze(f, "y*", 1000), OUTCOME_DONE);
     expect_code(fixture_put_freeze(f, "x", 500), OUTCOME_DONE);
-    fixture_join(f, "a", NULL, 3);
-    fixture_join(f, "b", NULL, 3);
+    fixture_join(f, "a", nullptr, 3);
+    fixture_join(f, "b", nullptr, 3);
     (void)grant(&ear, "a", "h1", 2 * MINUTE_MS);
     (void)grant(&ear, "b", "h1", MINUTE_MS);
     (void)grant(&ear, "a", "h2", MINUTE_MS);
@@ -282,7 +282,7 @@ static void event_numbers_advance_without_an_observer(void **state)
     static struct ear ear;
     ear_open(&ear);
     struct fixture *f = &ear.f;
-    lock_table_observe(f->table, NULL, NULL);
+    lock_table_observe(f->table, nullptr, nullptr);
     struct command command = {.kind = COMMAND_PUT_GROUP, .put_group = {.name = slice_of("g"), .slots = 1}};
     f->context.index++;
     lock_table_advance(f->table, &f->context);
@@ -306,5 +306,5 @@ int main(void)
         cmocka_unit_test(a_batch_emits_an_event_for_each_renewed_grant),
         cmocka_unit_test(event_numbers_advance_without_an_observer),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

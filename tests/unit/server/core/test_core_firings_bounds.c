@@ -10,7 +10,7 @@
 #include "firings.h"
 #include "specimen.h"
 
-#define COUNT(array) (sizeof(array) / sizeof(array)[0])
+#define COUNT(array) _Countof(array)
 
 /* ---- images ---- */
 
@@ -293,7 +293,7 @@ static void an_acquire_cannot_declare_as_an_admin(void **state)
         (void)fixture_apply(&f, &command);
         assert_false(lock_table_plan(f.table, TEXT("job"), &(struct timetable_plan){0}));
         expect_code(fixture_try(&f, "x"), OUTCOME_LOCK_HELD);
-        assert_false(lock_table_refuses(f.table, &f.context, &command.acquire, NULL));
+        assert_false(lock_table_refuses(f.table, &f.context, &command.acquire, nullptr));
     }
     fixture_close(&f);
 }
@@ -310,7 +310,7 @@ static void a_lock_token_changes_timetables_but_not_as_an_admin(void **state)
             {.kind = COMMAND_DELETE_TIMETABLE, .delete_timetable = {TEXT("job"), TEXT("h"), .is_admin = is_admin}},
         };
         for (size_t i = 0; i < COUNT(commands); i++) {
-            assert_int_equal(permit_refuse(&permit, &commands[i]) != NULL, is_admin);
+            assert_int_equal(permit_refuse(&permit, &commands[i]) != nullptr, is_admin);
         }
     }
 }
@@ -566,5 +566,5 @@ int main(void)
         cmocka_unit_test(a_purge_reports_a_timetable_only_if_there_was_one),
         cmocka_unit_test(an_older_feature_version_refuses_without_notes),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

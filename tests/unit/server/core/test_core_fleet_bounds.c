@@ -128,7 +128,7 @@ static void a_notifier_needs_its_policy_and_a_name_without_a_ledger(void **state
     struct fixture f;
     firings_open_with(&f, MINUTELY);
     firings_tick_at(&f, 100);
-    expect_code(firings_delete(&f, NULL, true), OUTCOME_DONE);
+    expect_code(firings_delete(&f, nullptr, true), OUTCOME_DONE);
     notifier(0)->needs_policy = true;
     expect_code(fixture_apply(&f, &command), OUTCOME_FORBIDDEN);
     fixture_slots(&f, 1);
@@ -233,7 +233,7 @@ static void a_decline_without_room_keeps_its_reason_but_no_message(void **state)
     command.acquire.decline_message = TEXT("why");
     expect_code(apply_at_size(&f, LIMIT_STATE_BYTES), OUTCOME_DECLINED);
     expect_ledger(&f, "0 open declined");
-    expect_text(firings_record(&f, 0).message, NULL);
+    expect_text(firings_record(&f, 0).message, nullptr);
     fixture_close(&f);
 }
 
@@ -296,7 +296,7 @@ static void an_acquire_is_granted_without_its_overlong_source(void **state)
                                             .info.source = long_slice(LIMIT_NAME_BYTES + 1)};
     firings_open_with(&f, MINUTELY);
     (void)firings_grant(&f, (struct firing_ask){.declaration = &declaration});
-    expect_text(firings_timetable(&f).info.source, NULL);
+    expect_text(firings_timetable(&f).info.source, nullptr);
     fixture_close(&f);
 }
 
@@ -380,5 +380,5 @@ int main(void)
         cmocka_unit_test(a_notifier_stores_no_state_once_its_name_has_a_timetable),
         cmocka_unit_test(a_heartbeat_with_a_truncated_definition_is_refused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -90,7 +90,7 @@ static void a_full_group_shows_who_has_its_slots(void **state)
         assert_int_equal(outcome->holders[i].token, first + i);
         expect_text(outcome->holders[i].schedule_id, ids[i]);
         expect_text(outcome->holders[i].holder, holders[i]);
-        expect_text(outcome->holders[i].metadata, NULL);
+        expect_text(outcome->holders[i].metadata, nullptr);
     }
     (void)fixture_grant(&f, ask_of("elsewhere", "h3"));
     expect_code(fixture_release(&f, "a", first + 1, RUN_SUCCEEDED), OUTCOME_DONE);
@@ -121,7 +121,7 @@ static void a_group_counts_every_end_of_a_grant_or_policy(void **state)
     expect_use(&f, 1, 2);
     expect_code(fixture_delete(&f, "b"), OUTCOME_DONE);
     expect_use(&f, 1, 1);
-    fixture_join(&f, "a", NULL, 3);
+    fixture_join(&f, "a", nullptr, 3);
     expect_use(&f, 1, 0);
     expect_code(fixture_delete_group(&f, "db"), OUTCOME_GROUP_IN_USE);
     f.now_ms += MINUTE_MS;
@@ -211,5 +211,5 @@ int main(void)
         cmocka_unit_test(lowered_slots_stop_only_new_grants),
         cmocka_unit_test(a_policy_needs_its_group),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -248,7 +248,7 @@ static void a_host_is_forgotten_in_portions(void **state)
         command.heartbeat.is_stopping = true;
         assert_int_equal(apply_bare(&f, command), OUTCOME_DONE);
     }
-    for (size_t i = 0; i < sizeof portions / sizeof portions[0]; i++) {
+    for (size_t i = 0; i < _Countof(portions); i++) {
         const struct command forget = {.kind = COMMAND_FORGET_HOST, .forget_host = {slice_of("gone")}};
         assert_int_equal(apply_bare(&f, forget), OUTCOME_DONE);
         lock_table_check(f.table);
@@ -340,7 +340,7 @@ static void an_agent_finds_no_trigger_of_another_job(void **state)
     expect_code(firings_trigger(&f, "key"), OUTCOME_DONE);
     (void)beat(&f, "h2", "a\nz\n", false);
     assert_true(lock_table_host(f.table, slice_of("h2"), &host));
-    assert_false(lock_table_next_triggered_job(f.table, host.agents[0].jobs, slice_of(NULL), &view));
+    assert_false(lock_table_next_triggered_job(f.table, host.agents[0].jobs, slice_of(nullptr), &view));
     fixture_close(&f);
 }
 
@@ -481,5 +481,5 @@ int main(void)
         cmocka_unit_test(a_former_declarer_loads_only_as_a_script_of_a_job_that_has_had_an_agent),
         cmocka_unit_test(in_version_11_the_firing_of_a_change_counts_although_it_started_earlier),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -55,7 +55,7 @@ static void the_repeat_of_an_ended_grant_tells_its_run(void **state)
 {
     (void)state;
     static const int ends[] = {RUN_SUCCEEDED, RUN_FAILED, RUN_ABANDONED, RUN_EXPIRED};
-    for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
+    for (size_t i = 0; i < _Countof(ends); i++) {
         struct fixture f;
         fixture_open(&f);
         uint64_t token = fixture_grant(&f, asked);
@@ -77,14 +77,14 @@ static void every_field_of_the_body_makes_a_conflict(void **state)
 {
     (void)state;
     struct ask others[10];
-    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+    for (size_t i = 0; i < _Countof(others); i++) {
         others[i] = asked;
     }
     others[0].holder = "i";
     others[1].occurrence = "2026-01-02T00:00:00Z";
-    others[2].occurrence = NULL;
+    others[2].occurrence = nullptr;
     others[3].metadata = "{\"a\":2}";
-    others[4].metadata = NULL;
+    others[4].metadata = nullptr;
     others[5].ttl_ms++;
     others[6].ttl_ms = 0;
     others[7].estimate_ms++;
@@ -94,7 +94,7 @@ static void every_field_of_the_body_makes_a_conflict(void **state)
     fixture_open(&f);
     uint64_t token = fixture_grant(&f, asked);
     for (int ended = 0; ended < 2; ended++) {
-        for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+        for (size_t i = 0; i < _Countof(others); i++) {
             expect_code(fixture_acquire(&f, others[i]), OUTCOME_IDEMPOTENCY_CONFLICT);
             assert_false(f.outcome.has_run);
         }
@@ -234,5 +234,5 @@ int main(void)
         cmocka_unit_test(a_key_is_forgotten_with_its_run),
         cmocka_unit_test(packed_and_unpacked_keys_are_both_found),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -162,5 +162,5 @@ int main(void)
         cmocka_unit_test(consecutive_dates_are_one_day_apart),
         cmocka_unit_test(instants_are_ordered),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

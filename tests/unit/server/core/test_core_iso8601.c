@@ -14,7 +14,7 @@
 #include <string.h>
 #include <time.h>
 
-#define COUNT(array) (sizeof(array) / sizeof(array)[0])
+#define COUNT(array) _Countof(array)
 #define CHRISTMAS_S  1798167600 /* 2026-12-25T03:00:00Z */
 
 enum { TEXT_BYTES = 96, ROUNDS = 50000 };
@@ -221,7 +221,7 @@ static void the_rfc3339_grammar_is_an_exact_subset(void **state)
         }
         struct instant wide;
         struct instant narrow;
-        bool is_expected = instant_parse(slice_of(text), &wide) && regexec(&rfc3339, text, 0, NULL, 0) == 0;
+        bool is_expected = instant_parse(slice_of(text), &wide) && regexec(&rfc3339, text, 0, nullptr, 0) == 0;
         if (instant_parse_rfc3339(slice_of(text), &narrow) != is_expected) {
             fail_msg("\"%s\" %s RFC 3339", text, is_expected ? "is" : "isn't");
         }
@@ -241,5 +241,5 @@ int main(void)
         cmocka_unit_test(every_spelling_gives_its_instant),
         cmocka_unit_test(the_rfc3339_grammar_is_an_exact_subset),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -138,7 +138,7 @@ static void a_late_result_corrects_a_lost_holder(void **state)
                  {RUN_ENDED, "0 succeeded"},
                  {RUN_FAILED, "0 failed exit_code"},
                  {RUN_ABANDONED, "0 open could_not_start"}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         firings_open_with(&f, (struct timetable_definition){.every_ms = HOUR_MS});
         firings_tick_at(&f, 0);
         uint64_t token = firings_grant(&f, (struct firing_ask){.at_s = 0});
@@ -196,7 +196,7 @@ static void a_stale_or_malformed_tick_does_nothing(void **state)
     bad[2].tick.next_s = T0_S + 60;
     bad[3].tick.n_instants = LIMIT_TICK_INSTANTS + 1;
     bad[4].tick.gap_count = 1;
-    for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
+    for (size_t i = 0; i < _Countof(bad); i++) {
         assert_true(fixture_apply(&f, &bad[i])->repeated);
     }
     f.wall_is_agreed = false;
@@ -441,5 +441,5 @@ int main(void)
         cmocka_unit_test(triggers_are_bounded_and_missed_after_an_hour),
         cmocka_unit_test(a_firing_in_doubt_gets_no_record_if_too_many_are_open),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -144,5 +144,5 @@ int main(void)
         cmocka_unit_test(an_idle_schedule_is_not_deleted_while_it_is_locked),
         cmocka_unit_test(a_request_during_a_pause_shows_that_a_schedule_is_not_idle),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

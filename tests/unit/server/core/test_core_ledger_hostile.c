@@ -49,12 +49,12 @@ static struct command draw_acquire(struct fixture *f, struct declaration *declar
     *declaration = draw_declaration();
     struct command command = firings_acquire_command(
         f, (struct firing_ask){.holder = draw_holder(),
-                               .key = below(10) == 0 ? "k" : NULL,
+                               .key = below(10) == 0 ? "k" : nullptr,
                                .at_s = firings_wall_ms(f) / 10000 * 10 - T0_S + offsets_s[below(11)],
                                .wants_firing = below(8) == 0,
                                .is_bare = below(20) == 0,
                                .is_provisional = below(2) == 0,
-                               .declaration = below(15) == 0 ? declaration : NULL});
+                               .declaration = below(15) == 0 ? declaration : nullptr});
     maybe_falsify(&command.acquire.facts.instant_s);
     maybe_falsify(&command.acquire.facts.previous_s);
     maybe_falsify(&command.acquire.facts.next_s);
@@ -78,7 +78,7 @@ static void apply_rare(struct fixture *f)
     char key[16];
     switch (below(12)) {
     case 0:
-        (void)firings_delete(f, below(2) == 0 ? NULL : draw_holder(), true);
+        (void)firings_delete(f, below(2) == 0 ? nullptr : draw_holder(), true);
         break;
     case 1:
         (void)fixture_apply(
@@ -95,7 +95,7 @@ static void apply_rare(struct fixture *f)
     case 5:
         declaration.is_admin = true;
         declaration.definition.is_enforced = below(4) == 0;
-        (void)firings_put(f, below(3) == 0 ? NULL : draw_holder(), declaration);
+        (void)firings_put(f, below(3) == 0 ? nullptr : draw_holder(), declaration);
         break;
     case 6:
         (void)snprintf(key, sizeof key, "k%u", (unsigned)below(100));
@@ -207,7 +207,7 @@ static struct lock_table *load_damaged(struct lock_table *table)
     assert_int_equal(lock_table_load_table(loaded, &numbers), ERROR_NONE);
     if (lock_table_load_schedule(loaded, &image) != ERROR_NONE || lock_table_load_end(loaded) != ERROR_NONE) {
         lock_table_close(loaded);
-        loaded = NULL;
+        loaded = nullptr;
     }
     lock_table_release_snapshot(table, snapshot);
     return loaded;
@@ -231,7 +231,7 @@ static void a_damaged_ledger_is_refused_or_safe(void **state)
     for (int i = 0; i < 500; i++) {
         struct fixture other = f;
         other.table = load_damaged(f.table);
-        if (other.table == NULL) {
+        if (other.table == nullptr) {
             n_refused++;
             continue;
         }
@@ -252,5 +252,5 @@ int main(void)
         cmocka_unit_test(random_commands_keep_the_table_sound),
         cmocka_unit_test(a_damaged_ledger_is_refused_or_safe),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -56,7 +56,7 @@ static void after_a_change_of_timetable_a_range_keeps_its_ends(void **state)
         {4, 2, 240, "240 succeeded, 0..120 missed nobody_asked x4"}, /* wrong, but old logs must replay unchanged */
     };
     struct fixture f;
-    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         firings_open_under(&f, cases[i].rules, MINUTELY);
         miss_until(&f, 240);
         declare(&f, (struct timetable_definition){.every_ms = cases[i].every_minutes * MINUTE_MS});
@@ -180,5 +180,5 @@ int main(void)
         cmocka_unit_test(a_range_never_covers_an_instant_that_no_tick_has_opened),
         cmocka_unit_test(below_the_floor_a_tick_records_only_what_is_remembered),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

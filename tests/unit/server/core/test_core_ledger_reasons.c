@@ -43,7 +43,7 @@ static void abandon(struct fixture *f, uint64_t token, enum ending ending)
     }
     const struct run_report report = {.has_exit_code = ending == REPORTS_EXIT_CODE,
                                       .exit_code = ending == REPORTS_EXIT_CODE ? 127 : 0,
-                                      .message = slice_of(ending == REPORTS_MESSAGE ? "no such user" : NULL)};
+                                      .message = slice_of(ending == REPORTS_MESSAGE ? "no such user" : nullptr)};
     expect_code(firings_report(f, token, RUN_ABANDONED, report), OUTCOME_DONE);
 }
 
@@ -204,7 +204,7 @@ static void a_drain_replaces_a_pause_only_while_the_hosts_wait_for_the_firing(vo
         const char *ledger;
     } cases[] = {{0, WINDOW_S - 1, "0 open drained"}, {0, WINDOW_S, "0 open frozen"}, {MINUTE_MS, 1, "0 open frozen"}};
     const struct put_drain_command drain = {slice_of("h1"), slice_of("ops"), slice_of("why"), 0};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct fixture f;
         const struct declaration declaration = {.definition = every(hourly),
                                                 .has_expected_every = true,
@@ -233,7 +233,7 @@ static void a_paused_parent_does_not_explain_a_firing_from_before_the_parent_exi
         firings_add_job(&f, "job", hourly, slice_of("parent\n"));
         expect_code(fixture_put_freeze(&f, "parent", HOUR_MS), OUTCOME_DONE);
         firings_at(&f, is_newer ? 1 : -1);
-        firings_add_job(&f, "parent", hourly, slice_of(NULL));
+        firings_add_job(&f, "parent", hourly, slice_of(nullptr));
         firings_tick_at(&f, 2);
         expect_ledger(&f, is_newer ? "0 open nobody_asked" : "0 open frozen");
         fixture_close(&f);
@@ -247,7 +247,7 @@ static void a_cycle_through_the_job_does_not_hide_its_paused_parent(void **state
     firings_open(&f);
     firings_add_job(&f, "job", hourly, slice_of("cycle\nparent\n"));
     firings_add_job(&f, "cycle", hourly, slice_of("job\n"));
-    firings_add_job(&f, "parent", hourly, slice_of(NULL));
+    firings_add_job(&f, "parent", hourly, slice_of(nullptr));
     expect_code(fixture_put_freeze(&f, "parent", HOUR_MS), OUTCOME_DONE);
     firings_tick_at(&f, 0);
     expect_ledger(&f, "0 open frozen");
@@ -255,7 +255,7 @@ static void a_cycle_through_the_job_does_not_hide_its_paused_parent(void **state
     fixture_close(&f);
 }
 
-#define OWN_PAUSE    NULL
+#define OWN_PAUSE    nullptr
 #define PARENT_PAUSE "parent was paused"
 
 /* Refuses the draft's firing at `position` for a pause. Returns whether the draft has changed. */
@@ -348,7 +348,7 @@ static void the_search_for_a_paused_ancestor_visits_64_jobs(void **state)
             firings_add_job(&f, id, hourly, slice_of(after));
             (void)snprintf(id, sizeof id, "up%u", i);
         }
-        firings_add_job(&f, id, hourly, slice_of(NULL));
+        firings_add_job(&f, id, hourly, slice_of(nullptr));
         expect_code(fixture_put_freeze(&f, id, HOUR_MS), OUTCOME_DONE);
         firings_tick_at(&f, 0);
         expect_ledger(&f, n_ancestors == 64 ? "0 open frozen" : "0 open nobody_asked");
@@ -369,7 +369,7 @@ static void a_paused_parent_replaces_the_note_only_if_it_is_the_reason_and_the_s
                  {FIRING_REASON_NOBODY_ASKED, true, FIRING_REASON_FROZEN, "a was paused"},
                  {FIRING_REASON_DECLINED, false, FIRING_REASON_DECLINED, "a was paused"}};
     struct fixture f;
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         firings_open_with(&f, hourly);
         (void)table_open_draft(f.table, slice_of("job"));
         struct firing_image first = firing_new(T0_S, (T0_S + WINDOW_S) * 1000LL);
@@ -403,7 +403,7 @@ static void a_refused_ttl_is_recorded_without_its_holder_if_the_state_is_full(vo
         expect_code(&f.outcome, OUTCOME_TTL_TOO_SHORT);
         assert_int_equal(firings_record(&f, 0).record.ttl_refusal, TTL_REFUSAL_TOO_SHORT);
         (void)table_open_draft(f.table, slice_of("job"));
-        expect_text(f.table->draft.image.timetable.ttl_refused_holder, is_full ? NULL : "h2");
+        expect_text(f.table->draft.image.timetable.ttl_refused_holder, is_full ? nullptr : "h2");
         fixture_close(&f);
     }
 }
@@ -429,5 +429,5 @@ int main(void)
         cmocka_unit_test(a_paused_parent_replaces_the_note_only_if_it_is_the_reason_and_the_state_has_room),
         cmocka_unit_test(a_refused_ttl_is_recorded_without_its_holder_if_the_state_is_full),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

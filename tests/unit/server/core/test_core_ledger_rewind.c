@@ -259,5 +259,5 @@ int main(void)
         cmocka_unit_test(a_trigger_that_has_run_stays_closed),
         cmocka_unit_test(a_trigger_from_the_future_is_missed_within_its_window),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -28,7 +28,7 @@ static void a_message_gives_the_cause_only_if_no_field_does(void **state)
         {FIRING_REASON_DECLINED, .message = "only_if exited with 1"},
         {FIRING_REASON_SKIPPED, .message = "stage was skipped"},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         const struct refusal_note note = {
             .message = slice_of(rows[i].message), .reason = rows[i].reason, .cause = rows[i].stated};
         const struct refusal_cause cause = refusal_note_cause(&note);
@@ -45,13 +45,13 @@ static void a_rejection_is_classified_by_its_text_only_if_it_has_no_kind(void **
         enum rejection_kind stated;
         enum rejection_kind expected;
     } rows[] = {
-        {NULL, REJECTION_UNSTATED, REJECTION_UNSTATED},
+        {nullptr, REJECTION_UNSTATED, REJECTION_UNSTATED},
         {"invalid YAML", REJECTION_UNSTATED, REJECTION_FILE},
         {"over limit: too many", REJECTION_UNSTATED, REJECTION_OVER_LIMIT},
         {"On that host, `baton adopt` lists the differences", REJECTION_UNSTATED, REJECTION_CRON_CHANGED},
         {"over limit: `baton adopt`", REJECTION_FILE, REJECTION_FILE},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         const struct agent_report report = {.rejection = slice_of(rows[i].text), .rejection_kind = rows[i].stated};
         assert_int_equal(agent_report_rejection(&report).kind, rows[i].expected);
     }
@@ -63,5 +63,5 @@ int main(void)
         cmocka_unit_test(a_message_gives_the_cause_only_if_no_field_does),
         cmocka_unit_test(a_rejection_is_classified_by_its_text_only_if_it_has_no_kind),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -68,7 +68,7 @@ static void scene_open(struct scene *scene)
 {
     const char *seed = getenv("BATON_SEED");
     memset(scene, 0, sizeof *scene);
-    scene->random = seed == NULL ? 20260808 : strtoull(seed, NULL, 0);
+    scene->random = seed == nullptr ? 20260808 : strtoull(seed, nullptr, 0);
     print_message("seed %llu\n", (unsigned long long)scene->random);
     scene->context = (struct apply_context){.index = 1, .now_ms = 1000};
     scene->table = lock_table_open();
@@ -94,7 +94,7 @@ static struct outcome acquire(struct scene *scene, const char *id, const char *h
     command.acquire = (struct acquire_command){.schedule_id = slice_of(id),
                                                .holder = slice_of(holder),
                                                .idempotency_key = slice_of(key),
-                                               .metadata = slice_of(scene->keys % 2 == 0 ? "{\"a\":1}" : NULL),
+                                               .metadata = slice_of(scene->keys % 2 == 0 ? "{\"a\":1}" : nullptr),
                                                .has_ttl = true,
                                                .ttl_ms = 30000 + 1000 * draw_below(scene, 300)};
     return apply(scene, &command);
@@ -182,7 +182,7 @@ static const char *holder_of(struct slice name)
         }
     }
     fail_msg("\"%.*s\" is no holder", SLICE_PRINT(name));
-    return NULL;
+    return nullptr;
 }
 
 static int compare_locks(const void *a, const void *b)
@@ -425,7 +425,7 @@ static void changes_between_pages_skip_and_repeat_no_lock(void **state)
         }
         for (size_t i = 0; i < n_before; i++) {
             if (is_asked_for(&query, &before[i]) &&
-                bsearch(&before[i], after, n_after, sizeof after[0], compare_locks) != NULL) {
+                bsearch(&before[i], after, n_after, sizeof after[0], compare_locks) != nullptr) {
                 assert_non_null(bsearch(&before[i], read, n_read, sizeof read[0], compare_locks));
                 n_stayed++;
             }
@@ -463,5 +463,5 @@ int main(void)
         cmocka_unit_test(changes_between_pages_skip_and_repeat_no_lock),
         cmocka_unit_test(a_loaded_table_lists_the_same),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

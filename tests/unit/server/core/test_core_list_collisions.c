@@ -69,5 +69,5 @@ int main(void)
         cmocka_unit_test(each_holder_sees_only_its_own_locks),
         cmocka_unit_test(a_shared_holding_stays_until_both_grants_end),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -244,5 +244,5 @@ int main(void)
         cmocka_unit_test(pages_of_a_large_table_cost_the_same),
         cmocka_unit_test(group_pages_and_freeze_lookups_are_cheap),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

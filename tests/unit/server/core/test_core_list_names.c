@@ -103,8 +103,8 @@ static void a_page_shows_what_it_is_asked_for(void **state)
     for (size_t prefix = 0; prefix <= NAMES; prefix++) {
         for (size_t after = 0; after <= NAMES; after++) {
             struct list_query query = {.limit = limits[(prefix + after) % 5]};
-            query.prefix = slice_of(prefix < NAMES ? scene.names[prefix] : NULL);
-            query.after_id = slice_of(after < NAMES ? scene.names[after] : NULL);
+            query.prefix = slice_of(prefix < NAMES ? scene.names[prefix] : nullptr);
+            query.after_id = slice_of(after < NAMES ? scene.names[after] : nullptr);
             expect_page(&scene, &query);
         }
     }
@@ -142,5 +142,5 @@ int main(void)
         cmocka_unit_test(a_page_shows_what_it_is_asked_for),
         cmocka_unit_test(pages_follow_one_another),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -252,14 +252,14 @@ static void hostile_images_are_refused(void **state)
 {
     (void)state;
     static const struct change changes[] = {HOSTILE(CHANGE_ROW)};
-    expect_hostile(specimen_open, changes, sizeof changes / sizeof changes[0]);
+    expect_hostile(specimen_open, changes, _Countof(changes));
 }
 
 static void every_field_is_in_the_digest_and_survives_a_snapshot(void **state)
 {
     (void)state;
     static const struct change changes[] = {SOUND(CHANGE_ROW)};
-    expect_sound(specimen_open, changes, sizeof changes / sizeof changes[0]);
+    expect_sound(specimen_open, changes, _Countof(changes));
 }
 
 static void an_idle_schedule_must_be_forgotten_in_time(void **state)
@@ -271,7 +271,7 @@ static void an_idle_schedule_must_be_forgotten_in_time(void **state)
     idle_specimen_open(&specimen);
     assert_int_equal(specimen_load(&specimen, &digest), ERROR_NONE);
     uint64_t forget_ms = specimen.image.forget_ms;
-    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+    for (size_t i = 0; i < _Countof(others); i++) {
         specimen.image.forget_ms = forget_ms + (uint64_t)others[i];
         assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
     }
@@ -327,7 +327,7 @@ static void a_lost_period_needs_two_valid_times_in_order(void **state)
                  {{.saved_wall_ms = 6, .restored_wall_ms = 5}, ERROR_CORRUPT},
                  {{.saved_wall_ms = INT64_MIN, .restored_wall_ms = 5}, ERROR_CORRUPT},
                  {{.saved_wall_ms = 5, .restored_wall_ms = INT64_MAX}, ERROR_CORRUPT}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         const struct table_image numbers = {.next_token = 1,
                                             .next_member_id = 1,
                                             .rules_version = RULES_VERSION_LOST_PERIODS,
@@ -361,7 +361,7 @@ static void schedules_load_in_any_order(void **state)
     (void)state;
     enum { LOCKS = 1000, HOLDERS = 10 };
     const size_t strides[] = {1, 7, LOCKS - 1}; /* the last stride gives descending order */
-    for (size_t way = 0; way < sizeof strides / sizeof strides[0]; way++) {
+    for (size_t way = 0; way < _Countof(strides); way++) {
         struct fixture f;
         fixture_open(&f);
         for (size_t i = 0; i < LOCKS; i++) {
@@ -410,5 +410,5 @@ int main(void)
         cmocka_unit_test(a_loaded_table_behaves_like_the_original),
         cmocka_unit_test(a_lost_period_needs_two_valid_times_in_order),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

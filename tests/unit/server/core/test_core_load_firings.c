@@ -28,7 +28,7 @@ static void a_declarer_without_a_name_has_the_empty_one(void **state)
 {
     (void)state;
     firings_open(&specimen.f);
-    expect_code(firings_put(&specimen.f, NULL, (struct declaration){.definition = every(MINUTELY)}), OUTCOME_DONE);
+    expect_code(firings_put(&specimen.f, nullptr, (struct declaration){.definition = every(MINUTELY)}), OUTCOME_DONE);
     specimen_take(&specimen);
     struct declarer_image declarer = specimen.image.timetable.declarers[0];
     declarer.name = NOTHING;
@@ -73,7 +73,7 @@ static void only_a_single_instant_has_a_local_time(void **state)
     records[0].local_s = -1;
     records[1].trigger = 1;
     records[2].first_s -= 60;
-    for (size_t i = 0; i < sizeof records / sizeof records[0]; i++) {
+    for (size_t i = 0; i < _Countof(records); i++) {
         specimen.image.firings = &records[i];
         assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
     }
@@ -162,7 +162,7 @@ static void records_are_loaded_only_in_order(void **state)
     const struct firing_image swapped[] = {specimen.image.firings[1], specimen.image.firings[0]};
     specimen.image.firings = swapped;
     assert_int_equal(specimen_load(&specimen, &digest), ERROR_CORRUPT);
-    specimen.image.firings = NULL;
+    specimen.image.firings = nullptr;
     specimen_close(&specimen);
 }
 
@@ -213,5 +213,5 @@ int main(void)
         cmocka_unit_test(a_holder_has_two_grants_only_if_both_may_overlap),
         cmocka_unit_test(a_full_list_of_unlisted_hosts_does_not_grow),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

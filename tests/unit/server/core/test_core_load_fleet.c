@@ -126,8 +126,8 @@ static void unsound_schedules_are_refused(void **state)
     (void)state;
     static const struct change unsound[] = {UNSOUND(CHANGE_ROW)};
     static const struct change halted[] = {UNSOUND_HALTED(CHANGE_ROW)};
-    expect_hostile(open_new, unsound, sizeof unsound / sizeof unsound[0]);
-    expect_hostile(open_halted, halted, sizeof halted / sizeof halted[0]);
+    expect_hostile(open_new, unsound, _Countof(unsound));
+    expect_hostile(open_halted, halted, _Countof(halted));
 }
 
 /* ---- agents, job lists and drains ---- */
@@ -321,7 +321,7 @@ static void expectations_show_in_the_digest(void **state)
 {
     (void)state;
     static const struct change changes[] = {EXPECTATIONS(CHANGE_ROW)};
-    expect_sound(open_declared, changes, sizeof changes / sizeof changes[0]);
+    expect_sound(open_declared, changes, _Countof(changes));
 }
 
 static void unsound_acks_are_refused(void **state)
@@ -363,8 +363,8 @@ static void new_facts_of_an_agent_show_in_the_digest(void **state)
                                         {.clock_error_ms = 5000},
                                         {.boot_id = TEXT("x")},
                                         {.warnings = TEXT("job why\n")}};
-    struct digest128 digests[sizeof facts / sizeof facts[0]];
-    for (size_t i = 0; i < sizeof facts / sizeof facts[0]; i++) {
+    struct digest128 digests[_Countof(facts)];
+    for (size_t i = 0; i < _Countof(facts); i++) {
         load_until(FLEET_AGENT);
         agent.rejection = TEXT("why");
         agent.rejection_kind = facts[i].rejection_kind;
@@ -415,8 +415,8 @@ static void rejection_prefixes_show_in_the_digest(void **state)
 {
     (void)state;
     const struct slice prefixes[] = {NOTHING, TEXT("db.*"), TEXT("db.*web.*")};
-    struct digest128 digests[sizeof prefixes / sizeof prefixes[0]];
-    for (size_t i = 0; i < sizeof prefixes / sizeof prefixes[0]; i++) {
+    struct digest128 digests[_Countof(prefixes)];
+    for (size_t i = 0; i < _Countof(prefixes); i++) {
         load_until(FLEET_AGENT);
         agent.rejection = TEXT("why");
         agent.rejection_prefixes = prefixes[i];
@@ -471,7 +471,7 @@ int main(void)
         cmocka_unit_test(rejection_prefixes_show_in_the_digest),
         cmocka_unit_test(rejection_prefixes_are_bounded),
     };
-    int n_failed = cmocka_run_group_tests(tests, NULL, NULL);
+    int n_failed = cmocka_run_group_tests(tests, nullptr, nullptr);
     lock_table_close(table);
     return n_failed;
 }

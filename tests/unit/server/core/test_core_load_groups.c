@@ -289,5 +289,5 @@ int main(void)
         cmocka_unit_test(a_group_with_more_grants_than_the_limit_is_refused),
         cmocka_unit_test(a_duplicate_token_in_a_group_is_refused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -152,28 +152,28 @@ static void the_state_of_version_6_is_in_the_digest(void **state)
 {
     (void)state;
     static const struct change changes[] = {SOUND(CHANGE_ROW)};
-    expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
+    expect_sound(open_member, changes, _Countof(changes));
 }
 
 static void the_state_of_version_7_is_in_the_digest(void **state)
 {
     (void)state;
     static const struct change changes[] = {SINCE_VERSION_7(CHANGE_ROW)};
-    expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
+    expect_sound(open_member, changes, _Countof(changes));
 }
 
 static void the_state_of_scripts_is_in_the_digest(void **state)
 {
     (void)state;
     static const struct change changes[] = {SINCE_VERSION_8(CHANGE_ROW)};
-    expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
+    expect_sound(open_member, changes, _Countof(changes));
 }
 
 static void the_state_of_lost_locks_is_in_the_digest(void **state)
 {
     (void)state;
     static const struct change changes[] = {SINCE_VERSION_11(CHANGE_ROW)};
-    expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
+    expect_sound(open_member, changes, _Countof(changes));
 }
 
 #define SINCE_VERSION_12(X)                                                                                            \
@@ -188,14 +188,14 @@ static void the_state_of_refusals_and_joined_triggers_is_in_the_digest(void **st
 {
     (void)state;
     static const struct change changes[] = {SINCE_VERSION_12(CHANGE_ROW)};
-    expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
+    expect_sound(open_member, changes, _Countof(changes));
 }
 
 static void unsound_state_is_refused(void **state)
 {
     (void)state;
     static const struct change changes[] = {UNSOUND(CHANGE_ROW)};
-    expect_hostile(open_member, changes, sizeof changes / sizeof changes[0]);
+    expect_hostile(open_member, changes, _Countof(changes));
 }
 
 static void a_provisional_run_cannot_be_left_to_expire(void **state)
@@ -225,5 +225,5 @@ int main(void)
         cmocka_unit_test(unsound_state_is_refused),
         cmocka_unit_test(a_provisional_run_cannot_be_left_to_expire),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

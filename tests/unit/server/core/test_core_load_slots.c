@@ -91,14 +91,14 @@ static void hostile_slots_are_refused(void **state)
 {
     (void)state;
     static const struct change changes[] = {HOSTILE_SLOTS(CHANGE_ROW)};
-    expect_hostile(slots_open, changes, sizeof changes / sizeof changes[0]);
+    expect_hostile(slots_open, changes, _Countof(changes));
 }
 
 static void every_field_of_slots_is_in_the_digest_and_survives_a_snapshot(void **state)
 {
     (void)state;
     static const struct change changes[] = {SOUND_SLOTS(CHANGE_ROW)};
-    expect_sound(slots_open, changes, sizeof changes / sizeof changes[0]);
+    expect_sound(slots_open, changes, _Countof(changes));
 }
 
 /* Opens a specimen that has a policy but no runs. */
@@ -128,7 +128,7 @@ static void an_untouched_schedule_has_a_policy_and_no_grant(void **state)
 {
     (void)state;
     static const struct change changes[] = {HOSTILE_UNTOUCHED(CHANGE_ROW)};
-    expect_hostile(untouched_open, changes, sizeof changes / sizeof changes[0]);
+    expect_hostile(untouched_open, changes, _Countof(changes));
 }
 
 /* Opens a specimen at every limit: 63 occurrences, 15 ended runs, and all slots taken. Token 1 went to another
@@ -221,9 +221,9 @@ static void runs_occurrences_and_grants_load_only_up_to_their_limits(void **stat
 {
     (void)state;
     static const struct change hostile[] = {HOSTILE_FULL(CHANGE_ROW)};
-    expect_hostile(full_open, hostile, sizeof hostile / sizeof hostile[0]);
+    expect_hostile(full_open, hostile, _Countof(hostile));
     static const struct change sound[] = {SOUND_FULL(CHANGE_ROW)};
-    expect_sound(full_open, sound, sizeof sound / sizeof sound[0]);
+    expect_sound(full_open, sound, _Countof(sound));
 }
 
 /* After loading, commands must treat each kind of state as they would have in the original table. */
@@ -262,5 +262,5 @@ int main(void)
         cmocka_unit_test(runs_occurrences_and_grants_load_only_up_to_their_limits),
         cmocka_unit_test(a_loaded_table_behaves_like_the_original),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

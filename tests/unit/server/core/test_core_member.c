@@ -113,7 +113,7 @@ static void the_leaders_facts_can_refuse_a_change(void **state)
     };
     struct fixture f;
     open_three(&f);
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         const struct member_facts facts = {.id = 2, .objection = rows[i].objection};
         expect_code(add(&f, "n2", 1, facts), rows[i].code);
         expect_code(drop(&f, "n2", facts), rows[i].code);
@@ -202,5 +202,5 @@ int main(void)
         cmocka_unit_test(a_pending_change_survives_a_snapshot),
         cmocka_unit_test(only_a_valid_pending_change_is_loaded),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -75,5 +75,5 @@ static void a_held_lock_takes_little_more_than_its_strings(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(a_held_lock_takes_little_more_than_its_strings)};
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -42,8 +42,8 @@ static void run_outcomes_are_parsed_by_their_names_only(void **state)
         assert_true(run_outcome_parse(slice_of(names[i]), &outcome));
         assert_int_equal(outcome, i);
     }
-    static const char *const others[] = {"", "Succeeded", "succeed", "succeeded ", "done", NULL};
-    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+    static const char *const others[] = {"", "Succeeded", "succeed", "succeeded ", "done", nullptr};
+    for (size_t i = 0; i < _Countof(others); i++) {
         enum run_outcome outcome;
         assert_false(run_outcome_parse(slice_of(others[i]), &outcome));
     }
@@ -84,8 +84,8 @@ static void an_outcome_fits_a_command_only_with_the_parts_its_response_needs(voi
         {&other_run, "-----v"},    {&policy, "---pdv"},     {&other_policy, "-----v"}, {&two_runs, "-----v"},
         {&foreign_runs, "------"}, {&failed_run, "------"}, {&refusal, "arlpdv"},      {&half_policy, "-----v"},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        for (size_t j = 0; j < sizeof commands / sizeof commands[0]; j++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
+        for (size_t j = 0; j < _Countof(commands); j++) {
             assert_int_equal(outcome_answers(rows[i].outcome, commands[j]), rows[i].answers[j] != '-');
         }
         /* Any outcome fits a command other than acquire, renew and release. */
@@ -119,7 +119,7 @@ static void an_outcome_fits_a_command_only_if_their_names_match(void **state)
     other.group.name = other.freeze.scope = other.member.name = b;
     struct outcome unnumbered = whole;
     unnumbered.member.id = 0;
-    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+    for (size_t i = 0; i < _Countof(commands); i++) {
         assert_true(outcome_answers(&whole, &commands[i]));
         assert_false(outcome_answers(&half, &commands[i]));
         assert_false(outcome_answers(&other, &commands[i]));
@@ -139,5 +139,5 @@ int main(void)
         cmocka_unit_test(an_outcome_fits_a_command_only_with_the_parts_its_response_needs),
         cmocka_unit_test(an_outcome_fits_a_command_only_if_their_names_match),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -75,7 +75,7 @@ static void a_node_keeps_its_host_until_it_starts_elsewhere(void **state)
     put_node("n1", "w");
     expect_host("n1", "b");
     put_node("n1", "v");
-    expect_host("n1", NULL);
+    expect_host("n1", nullptr);
 }
 
 static void a_boot_id_must_match_exactly_one_host(void **state)
@@ -84,7 +84,7 @@ static void a_boot_id_must_match_exactly_one_host(void **state)
     put_agent("a", "second", "x");
     expect_host("n1", "a");
     put_agent("b", "main", "x");
-    expect_host("n1", NULL);
+    expect_host("n1", nullptr);
     forget("b");
     expect_host("n1", "a");
 }
@@ -94,7 +94,7 @@ static void names_go_before_boot_ids(void **state)
     (void)state;
     put_node("a", "x");
     expect_host("a", "a");
-    expect_host("n1", NULL);
+    expect_host("n1", nullptr);
     put_agent("n1", "main", "y");
     expect_host("n1", "n1");
 }
@@ -104,7 +104,7 @@ static void a_removed_host_has_no_node(void **state)
     (void)state;
     put_agent("a", "main", "y");
     forget("a");
-    expect_host("n1", NULL);
+    expect_host("n1", nullptr);
 }
 
 static void a_removed_node_has_no_host(void **state)
@@ -113,14 +113,14 @@ static void a_removed_node_has_no_host(void **state)
     apply((struct command){COMMAND_LEADER, .leader = {.member_id_floor = 4}});
     apply((struct command){COMMAND_REMOVE_MEMBER, .remove_member = {slice_of("n1"), {.id = 1}}});
     apply((struct command){COMMAND_END_CHANGE, .end_change = {.id = 1, .removes = true}});
-    expect_host("n1", NULL);
+    expect_host("n1", nullptr);
 }
 
 static void a_restore_forgets_the_old_nodes(void **state)
 {
     (void)state;
     lock_table_revive(f.table, &(struct revival){.wall_ms = f.context.wall_ms, .reason = slice_of("restored")});
-    expect_host("n1", NULL);
+    expect_host("n1", nullptr);
 }
 
 static void a_repeated_or_empty_boot_id_changes_nothing(void **state)
@@ -142,8 +142,8 @@ static void a_node_keeps_its_host_until_the_last_agent_is_forgotten(void **state
     assert_true(f.outcome.fleet.has_more);
     expect_host("n1", "a");
     forget("a");
-    expect_host("n1", NULL);
-    expect_host("n2", NULL);
+    expect_host("n1", nullptr);
+    expect_host("n2", nullptr);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, place_n1_on_a, close_table)
@@ -160,5 +160,5 @@ int main(void)
         TEST(a_repeated_or_empty_boot_id_changes_nothing),
         TEST(a_node_keeps_its_host_until_the_last_agent_is_forgotten),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

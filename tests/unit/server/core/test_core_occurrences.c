@@ -23,14 +23,14 @@ static void one_instant_has_many_spellings(void **state)
     struct fixture f;
     fixture_open(&f);
     uint64_t token = fixture_run(&f, same[0], RUN_SUCCEEDED);
-    for (size_t i = 0; i < sizeof same / sizeof same[0]; i++) {
+    for (size_t i = 0; i < _Countof(same); i++) {
         const struct outcome *outcome = fixture_try(&f, same[i]);
         expect_code(outcome, OUTCOME_OCCURRENCE_DONE);
         assert_true(outcome->has_run);
         assert_int_equal(outcome->run.token, token);
         expect_text(outcome->run.occurrence, same[0]);
     }
-    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+    for (size_t i = 0; i < _Countof(others); i++) {
         (void)fixture_run(&f, others[i], RUN_SUCCEEDED);
     }
     fixture_close(&f);
@@ -282,5 +282,5 @@ int main(void)
         cmocka_unit_test(an_older_live_occurrence_does_not_count_against_the_limit),
         cmocka_unit_test(occurrences_that_were_freed_by_force_are_forgotten_with_the_next_grant),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

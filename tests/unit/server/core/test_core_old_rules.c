@@ -139,7 +139,7 @@ static enum firing_reason miss_beside_a_reboot(enum firing_reason refusal, const
     beat(&f, (struct beat){.host = "h1"});
     firings_add_job(&f, "job", TEN_MINUTELY, slice_of(after));
     firings_at(&f, 10);
-    begin_reboot(&f, "h1", NULL);
+    begin_reboot(&f, "h1", nullptr);
     uint64_t token = f.outcome.grant.token;
     firings_at(&f, 100);
     expect_code(fixture_release(&f, "os@h1", token, RUN_SUCCEEDED), OUTCOME_DONE);
@@ -167,7 +167,7 @@ static void version_7_excuses_a_miss_that_a_fault_explains(void **state)
 
 static enum firing_reason miss_for_min_hold(void)
 {
-    return miss_beside_a_reboot(FIRING_REASON_COOLING_DOWN, NULL);
+    return miss_beside_a_reboot(FIRING_REASON_COOLING_DOWN, nullptr);
 }
 
 static void version_8_excuses_a_firing_that_min_hold_refuses(void **state)
@@ -179,7 +179,7 @@ static void version_8_excuses_a_firing_that_min_hold_refuses(void **state)
 static enum firing_reason miss_for_an_earlier_run(void)
 {
     (void)grant_for_an_hour(&f, "h2");
-    return miss_beside_a_reboot(FIRING_REASON_PREVIOUS_RUNNING, NULL);
+    return miss_beside_a_reboot(FIRING_REASON_PREVIOUS_RUNNING, nullptr);
 }
 
 static void version_9_excuses_a_firing_that_an_earlier_run_blocks(void **state)
@@ -207,7 +207,7 @@ static enum firing_reason trigger_a_parent_around_its_child(void)
 {
     char name[FIRING_NAME_BYTES];
     char later_name[FIRING_NAME_BYTES];
-    firings_add_job(&f, "parent", HOURLY, slice_of(NULL));
+    firings_add_job(&f, "parent", HOURLY, slice_of(nullptr));
     firings_add_job(&f, "job", HOURLY, slice_of("parent\n"));
     const struct command first = trigger("parent", "first", name);
     expect_code(fixture_apply(&f, &first), OUTCOME_DONE);
@@ -272,5 +272,5 @@ int main(void)
         cmocka_unit_test(version_6_does_not_purge_the_participants_of_a_job),
         cmocka_unit_test(version_5_lets_a_notifier_take_the_name_of_a_rolling_job),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

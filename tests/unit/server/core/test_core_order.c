@@ -450,5 +450,5 @@ int main(void)
         cmocka_unit_test(release_looks_at_its_form_first),
         cmocka_unit_test(release_answers_a_repeat_before_lock_lost),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -58,7 +58,7 @@ static void open_test(struct ordered_test *test)
 {
     const char *seed = getenv("BATON_SEED");
     memset(test, 0, sizeof *test);
-    test->random = seed == NULL ? 20260801 : strtoull(seed, NULL, 0);
+    test->random = seed == nullptr ? 20260801 : strtoull(seed, nullptr, 0);
     print_message("seed %llu\n", (unsigned long long)test->random);
     for (uint64_t i = 0; i < VALUES; i++) {
         test->keys[i] = 2 * i + 1;
@@ -310,5 +310,5 @@ int main(void)
         cmocka_unit_test(each_operation_needs_few_comparisons),
         cmocka_unit_test(ascending_insertions_need_few_comparisons),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -28,14 +28,14 @@ static void prefixes_cover_names_and_meet_scopes(void **state)
     } names[] = {{"app.", true},    {"app.x", true},  {"app", false}, {"web", true},
                  {"website", true}, {"db", false},    {"", false},    {"*", true},
                  {"a*", true},      {"app.x*", true}, {"b*", false},  {"apps*", false}};
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; i < _Countof(names); i++) {
         bool is_scope = slice_of(names[i].name).len > 0 && names[i].name[slice_of(names[i].name).len - 1] == '*';
         assert_int_equal(permit_meets(&permit, slice_of(names[i].name)), names[i].is_met);
         assert_true(is_scope || permit_covers(&permit, slice_of(names[i].name)) == names[i].is_met);
     }
     assert_false(permit_covers_all(&permit));
-    assert_true(permit_covers_all(NULL));
-    assert_true(permit_covers(NULL, slice_of("db")) && permit_meets(NULL, slice_of("b*")));
+    assert_true(permit_covers_all(nullptr));
+    assert_true(permit_covers(nullptr, slice_of("db")) && permit_meets(nullptr, slice_of("b*")));
     const struct permit all = {.role = PERMIT_READ, .prefixes = every_prefix, .n_prefixes = 1};
     assert_true(permit_covers_all(&all) && permit_covers(&all, slice_of("db")) && permit_meets(&all, slice_of("b*")));
 }
@@ -43,7 +43,7 @@ static void prefixes_cover_names_and_meet_scopes(void **state)
 static bool is_allowed(enum permit_role role, const struct command *command)
 {
     const struct permit permit = permit_of(role);
-    return permit_refuse(&permit, command) == NULL;
+    return permit_refuse(&permit, command) == nullptr;
 }
 
 static void a_role_allows_some_commands(void **state)
@@ -67,7 +67,7 @@ static void a_role_allows_some_commands(void **state)
         assert_false(is_allowed(PERMIT_READ, &command));
         assert_int_equal(is_allowed(PERMIT_LOCK, &command), is_lock);
         assert_true(is_allowed(PERMIT_ADMIN, &command));
-        assert_null(permit_refuse(NULL, &command));
+        assert_null(permit_refuse(nullptr, &command));
     }
 }
 
@@ -158,5 +158,5 @@ int main(void)
         cmocka_unit_test(another_holders_run_gives_forbidden_rather_than_lock_lost),
         cmocka_unit_test(a_heartbeat_reports_a_rejection_only_within_the_prefixes),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -87,9 +87,9 @@ static void consecutive_pauses_have_no_gap_if_the_wall_clock_falls_behind(void *
     move_to(f, 10);
     f->wall_ahead_ms -= 1500;
     move_to(f, 20);
-    expect_code(fixture_try(f, NULL), OUTCOME_FROZEN);
+    expect_code(fixture_try(f, nullptr), OUTCOME_FROZEN);
     move_to(f, 32);
-    expect_code(fixture_try(f, NULL), OUTCOME_DONE);
+    expect_code(fixture_try(f, nullptr), OUTCOME_DONE);
 }
 
 static void a_clock_without_agreement_blocks_but_uses_up_no_plan(void **state)
@@ -98,11 +98,11 @@ static void a_clock_without_agreement_blocks_but_uses_up_no_plan(void **state)
     plan(f, "j*", 10, 20);
     f->wall_is_agreed = false;
     f->wall_ahead_ms += 15000;
-    expect_code(fixture_try(f, NULL), OUTCOME_FROZEN);
+    expect_code(fixture_try(f, nullptr), OUTCOME_FROZEN);
     fixture_grant(f, (struct ask){.id = "other", .ttl_ms = MINUTE_MS});
     f->wall_ahead_ms += 15000;
     plan(f, "j*", 21, 22);
-    fixture_run(f, NULL, RUN_SUCCEEDED);
+    fixture_run(f, nullptr, RUN_SUCCEEDED);
     f->wall_ahead_ms -= 30000;
     f->wall_is_agreed = true;
     move_to(f, 21);
@@ -119,9 +119,9 @@ static void no_refusal_is_decided_without_the_entry_that_begins_a_pause(void **s
                                             .ttl_ms = MINUTE_MS};
     plan(f, "job", 10, 20);
     fixture_take(f, "h1");
-    assert_true(lock_table_refuses(f->table, &f->context, &acquire, NULL));
+    assert_true(lock_table_refuses(f->table, &f->context, &acquire, nullptr));
     f->context.wall_ms += 10000;
-    assert_false(lock_table_refuses(f->table, &f->context, &acquire, NULL));
+    assert_false(lock_table_refuses(f->table, &f->context, &acquire, nullptr));
 }
 
 static void a_pause_that_ends_by_the_wall_clock_leaves_no_gap_before_the_next(void **state)
@@ -130,7 +130,7 @@ static void a_pause_that_ends_by_the_wall_clock_leaves_no_gap_before_the_next(vo
     fixture_put_freeze(f, "job", 99500);
     plan(f, "job", 100, 200);
     f->wall_ahead_ms += 99500;
-    expect_code(fixture_try(f, NULL), OUTCOME_FROZEN);
+    expect_code(fixture_try(f, nullptr), OUTCOME_FROZEN);
 }
 
 static void an_outage_moves_no_end_and_joins_no_separate_pauses(void **state)
@@ -143,7 +143,7 @@ static void an_outage_moves_no_end_and_joins_no_separate_pauses(void **state)
     assert_int_equal(freeze_of(f, "job").created_wall_ms, (BASE_S + 1100) * 1000 - 1);
     assert_int_equal(freeze_of(f, "job").remaining_ms, 50000);
     f->wall_ahead_ms += 50000;
-    expect_code(fixture_try(f, NULL), OUTCOME_DONE);
+    expect_code(fixture_try(f, nullptr), OUTCOME_DONE);
 }
 
 static void restore(struct fixture *f)
@@ -160,7 +160,7 @@ static void a_plan_outlasts_a_restore_and_extends_its_freeze(void **state)
     expect_text(freeze_of(f, "*").actor, REVIVAL_ACTOR);
     assert_int_equal(freeze_of(f, "*").remaining_ms, 999990000);
     f->wall_ahead_ms += 1000000000;
-    expect_code(fixture_try(f, NULL), OUTCOME_FROZEN);
+    expect_code(fixture_try(f, nullptr), OUTCOME_FROZEN);
 }
 
 static void lifting_the_pause_of_a_restore_leaves_a_planned_pause_in_force(void **state)
@@ -177,7 +177,7 @@ static void lifting_the_pause_of_a_restore_leaves_a_planned_pause_in_force(void 
     assert_int_equal(freeze_of(f, "*").created_wall_ms, (BASE_S + 10) * 1000 - 1);
     assert_int_equal(freeze_of(f, "*").expires_wall_ms, (BASE_S + 1000000) * 1000);
     fixture_delete_freeze(f, "*");
-    expect_code(fixture_try(f, NULL), OUTCOME_DONE);
+    expect_code(fixture_try(f, nullptr), OUTCOME_DONE);
 }
 
 /* A restore would raise the feature version, so the test sets the freeze that an older build's restore has left. */
@@ -193,7 +193,7 @@ static void before_feature_version_8_lifting_the_pause_of_a_restore_also_lifts_a
         expect_code(fixture_apply(&f, &freeze), OUTCOME_DONE);
         move_to(&f, 10);
         expect_text(fixture_delete_freeze(&f, "*")->freeze.actor, REVIVAL_ACTOR);
-        expect_code(fixture_try(&f, NULL), version == 7 ? OUTCOME_DONE : OUTCOME_FROZEN);
+        expect_code(fixture_try(&f, nullptr), version == 7 ? OUTCOME_DONE : OUTCOME_FROZEN);
         fixture_close(&f);
     }
 }
@@ -206,7 +206,7 @@ static void a_planned_pause_stays_in_force_if_the_clocks_disagree_at_the_lifting
     move_to(f, 10);
     f->wall_is_agreed = false;
     fixture_delete_freeze(f, "*");
-    expect_code(fixture_try(f, NULL), OUTCOME_FROZEN);
+    expect_code(fixture_try(f, nullptr), OUTCOME_FROZEN);
 }
 
 static void a_restore_does_not_bring_back_a_planned_pause_that_was_resumed(void **state)
@@ -218,7 +218,7 @@ static void a_restore_does_not_bring_back_a_planned_pause_that_was_resumed(void 
     fixture_delete_freeze(f, "*");
     restore(f);
     fixture_delete_freeze(f, "*");
-    expect_code(fixture_try(f, NULL), OUTCOME_DONE);
+    expect_code(fixture_try(f, nullptr), OUTCOME_DONE);
     move_to(f, 50);
     assert_int_equal(freeze_of(f, "*").remaining_ms, 10000);
 }
@@ -281,7 +281,7 @@ static void a_pause_begins_once_although_the_wall_clock_steps_back(void **state)
     move_to(f, 10);
     f->wall_ahead_ms -= 11000;
     move_to(f, 20);
-    expect_code(fixture_try(f, NULL), OUTCOME_DONE);
+    expect_code(fixture_try(f, nullptr), OUTCOME_DONE);
 }
 
 static void the_list_of_begun_pauses_is_limited(void **state)
@@ -324,5 +324,5 @@ int main(void)
         cmocka_unit_test_setup_teardown(the_list_of_begun_pauses_is_limited, set_up, tear_down),
         cmocka_unit_test(before_feature_version_8_lifting_the_pause_of_a_restore_also_lifts_a_planned_pause),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

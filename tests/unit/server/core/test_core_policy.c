@@ -100,10 +100,10 @@ static void a_deleted_policy_is_answered_as_it_was(void **state)
         assert_int_equal(fixture_count(&f).policies, 0);
         assert_int_equal(fixture_count(&f).schedules, locked);
         for (int is_empty = 0; is_empty < 2; is_empty++) { /* the description is absent, then empty */
-            policy.description = slice_of(is_empty ? "" : NULL);
+            policy.description = slice_of(is_empty ? "" : nullptr);
             expect_code(fixture_put(&f, "job", policy), OUTCOME_DONE);
             expect_code(fixture_delete(&f, "job"), OUTCOME_DONE);
-            expect_text(f.outcome.policy.policy.description, is_empty ? "" : NULL);
+            expect_text(f.outcome.policy.policy.description, is_empty ? "" : nullptr);
         }
         fixture_close(&f);
     }
@@ -129,7 +129,7 @@ static void there_is_nothing_to_show_or_delete_without_a_policy(void **state)
 static void expect_put(struct fixture *f, struct policy policy, const char *field)
 {
     const struct outcome *outcome = fixture_put(f, "job", policy);
-    if (field == NULL) {
+    if (field == nullptr) {
         expect_code(outcome, OUTCOME_DONE);
         struct lock_table *copy = table_copy(f->table);
         expect_equal_digests(f->table, copy);
@@ -151,27 +151,27 @@ static void each_field_has_its_range(void **state)
     struct fixture f;
     fixture_open(&f);
     struct policy policy;
-    expect_put(&f, CHANGED(policy.max_ttl_ms = 1), NULL);
+    expect_put(&f, CHANGED(policy.max_ttl_ms = 1), nullptr);
     expect_put(&f, CHANGED(policy.max_ttl_ms = 0), "max_ttl_ms");
     expect_put(&f, CHANGED(policy.max_ttl_ms = LIMIT_TTL_MS + 1), "max_ttl_ms");
     expect_put(&f, CHANGED(policy.max_ttl_ms = UINT64_MAX), "max_ttl_ms");
-    expect_put(&f, CHANGED(policy.margin_ms = LIMIT_TTL_MS), NULL);
+    expect_put(&f, CHANGED(policy.margin_ms = LIMIT_TTL_MS), nullptr);
     expect_put(&f, CHANGED(policy.margin_ms = LIMIT_TTL_MS + 1), "max_ttl_ms");
-    expect_put(&f, CHANGED(policy.estimate_ms = LIMIT_TTL_MS), NULL);
+    expect_put(&f, CHANGED(policy.estimate_ms = LIMIT_TTL_MS), nullptr);
     expect_put(&f, CHANGED(policy.estimate_ms = LIMIT_TTL_MS + 1), "max_ttl_ms");
-    expect_put(&f, CHANGED((policy.margin_ms = 1000, policy.estimate_ms = LIMIT_TTL_MS - 1000)), NULL);
+    expect_put(&f, CHANGED((policy.margin_ms = 1000, policy.estimate_ms = LIMIT_TTL_MS - 1000)), nullptr);
     expect_put(&f, CHANGED((policy.margin_ms = 1000, policy.estimate_ms = LIMIT_TTL_MS - 999)), "max_ttl_ms");
     expect_put(&f, CHANGED((policy.margin_ms = 1000, policy.estimate_ms = UINT64_MAX)), "max_ttl_ms");
-    expect_put(&f, CHANGED(policy.min_hold_ms = LIMIT_NUMBER_MAX), NULL);
+    expect_put(&f, CHANGED(policy.min_hold_ms = LIMIT_NUMBER_MAX), nullptr);
     expect_put(&f, CHANGED(policy.min_hold_ms = LIMIT_NUMBER_MAX + 1), "min_hold_ms");
-    expect_put(&f, CHANGED(policy.slots = LIMIT_SLOTS), NULL);
+    expect_put(&f, CHANGED(policy.slots = LIMIT_SLOTS), nullptr);
     expect_put(&f, CHANGED(policy.slots = LIMIT_SLOTS + 1), "slots");
     expect_put(&f, CHANGED(policy.slots = 0), "slots");
-    expect_put(&f, CHANGED(policy.max_attempts = LIMIT_ATTEMPTS), NULL);
+    expect_put(&f, CHANGED(policy.max_attempts = LIMIT_ATTEMPTS), nullptr);
     expect_put(&f, CHANGED(policy.max_attempts = LIMIT_ATTEMPTS + 1), "max_attempts");
     expect_put(&f, CHANGED(policy.max_attempts = 0), "max_attempts");
-    expect_put(&f, CHANGED(policy.description = ((struct slice){bytes, LIMIT_REASON_BYTES})), NULL);
-    expect_put(&f, CHANGED(policy.description = ((struct slice){bytes, 0})), NULL);
+    expect_put(&f, CHANGED(policy.description = ((struct slice){bytes, LIMIT_REASON_BYTES})), nullptr);
+    expect_put(&f, CHANGED(policy.description = ((struct slice){bytes, 0})), nullptr);
     expect_put(&f, CHANGED(policy.description = ((struct slice){bytes, LIMIT_REASON_BYTES + 1})), "description");
     fixture_close(&f);
 }
@@ -184,8 +184,8 @@ static void a_policy_needs_an_id_within_its_bounds(void **state)
     char id[LIMIT_NAME_BYTES + 2];
     memset(id, 'x', sizeof id);
     id[LIMIT_NAME_BYTES + 1] = 0;
-    const char *const wrong[] = {NULL, "", id};
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    const char *const wrong[] = {nullptr, "", id};
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         expect_code(fixture_put(&f, wrong[i], policy_default()), OUTCOME_INVALID_FIELD);
         assert_string_equal(f.outcome.field, "schedule_id");
     }
@@ -326,5 +326,5 @@ int main(void)
         cmocka_unit_test(a_list_of_expressions_needs_its_version_also_from_an_admin),
         cmocka_unit_test(the_first_rules_can_apply_everything),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

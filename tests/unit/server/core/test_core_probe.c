@@ -40,28 +40,28 @@ static void a_probe_counts_what_is_free(void **state)
     (void)state;
     struct fixture f;
     fixture_open_newest(&f);
-    struct probe said = probe(&f, "job", "h", NULL);
+    struct probe said = probe(&f, "job", "h", nullptr);
     expect_said(&said, OUTCOME_DONE, 1);
     assert_false(said.is_repeat);
-    expect_text(said.group, NULL);
+    expect_text(said.group, nullptr);
     expect_code(fixture_put_group(&f, "g", 2), OUTCOME_DONE);
     fixture_join(&f, "job", "g", 5);
     fixture_join(&f, "other", "g", 5);
-    said = probe(&f, "job", "h", NULL);
+    said = probe(&f, "job", "h", nullptr);
     expect_said(&said, OUTCOME_DONE, 2);
     expect_text(said.group, "g");
     uint64_t token = fixture_grant(&f, (struct ask){.id = "other", .ttl_ms = MINUTE_MS});
-    said = probe(&f, "job", "h", NULL);
+    said = probe(&f, "job", "h", nullptr);
     expect_said(&said, OUTCOME_DONE, 1);
     (void)fixture_take(&f, "x");
-    said = probe(&f, "job", "h", NULL);
+    said = probe(&f, "job", "h", nullptr);
     expect_said(&said, OUTCOME_GROUP_FULL, 0);
     expect_text(said.group, "g");
     expect_code(fixture_put_group(&f, "g", 9), OUTCOME_DONE);
-    said = probe(&f, "job", "h", NULL);
+    said = probe(&f, "job", "h", nullptr);
     expect_said(&said, OUTCOME_DONE, 4);
     fixture_join(&f, "job", "g", 1);
-    said = probe(&f, "job", "h", NULL);
+    said = probe(&f, "job", "h", nullptr);
     expect_said(&said, OUTCOME_LOCK_HELD, 0);
     expect_text(said.group, "g");
     expect_code(fixture_release(&f, "other", token, RUN_SUCCEEDED), OUTCOME_DONE);
@@ -76,15 +76,15 @@ static void a_probe_says_how_long_it_cools_down(void **state)
     struct policy policy = policy_default();
     policy.min_hold_ms = 1000;
     expect_code(fixture_put(&f, "job", policy), OUTCOME_DONE);
-    (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+    (void)fixture_run(&f, nullptr, RUN_SUCCEEDED);
     f.now_ms += 400;
     fixture_tick(&f);
-    struct probe said = probe(&f, "job", "h", NULL);
+    struct probe said = probe(&f, "job", "h", nullptr);
     expect_said(&said, OUTCOME_COOLING_DOWN, 0);
     assert_int_equal(said.remaining_ms, 600);
     f.now_ms += 600;
     fixture_tick(&f);
-    said = probe(&f, "job", "h", NULL);
+    said = probe(&f, "job", "h", nullptr);
     expect_said(&said, OUTCOME_DONE, 1);
     assert_int_equal(said.remaining_ms, 0);
     fixture_close(&f);
@@ -101,10 +101,10 @@ static void a_probe_is_refused_as_an_acquire_is(void **state)
     expect_said(&said, OUTCOME_OCCURRENCE_DONE, 0);
     said = probe(&f, "job", "h", "failed");
     expect_said(&said, OUTCOME_ATTEMPTS_EXHAUSTED, 0);
-    said = probe(&f, "job", "", NULL);
+    said = probe(&f, "job", "", nullptr);
     expect_said(&said, OUTCOME_INVALID_FIELD, 0);
     expect_code(fixture_put_freeze(&f, "j*", HOUR_MS), OUTCOME_DONE);
-    said = probe(&f, "job", "h", NULL);
+    said = probe(&f, "job", "h", nullptr);
     expect_said(&said, OUTCOME_FROZEN, 0);
     fixture_close(&f);
 }
@@ -115,10 +115,10 @@ static void a_probe_detects_a_repeat_and_a_key_conflict(void **state)
     struct fixture f;
     fixture_open_newest(&f);
     (void)fixture_grant(&f, (struct ask){.holder = "h", .key = "asked", .ttl_ms = MINUTE_MS});
-    struct probe said = probe(&f, "job", "h", NULL);
+    struct probe said = probe(&f, "job", "h", nullptr);
     expect_said(&said, OUTCOME_DONE, 0);
     assert_true(said.is_repeat);
-    said = probe(&f, "job", "other", NULL);
+    said = probe(&f, "job", "other", nullptr);
     assert_false(said.is_repeat);
     expect_said(&said, OUTCOME_IDEMPOTENCY_CONFLICT, 0);
     fixture_close(&f);
@@ -137,7 +137,7 @@ static void a_probe_leaves_the_last_answer_alone(void **state)
     (void)fixture_grant(&f, (struct ask){.id = "other", .holder = "h2", .ttl_ms = MINUTE_MS});
     const struct outcome *outcome = fixture_acquire(&f, (struct ask){.holder = "h3", .ttl_ms = MINUTE_MS});
     expect_code(outcome, OUTCOME_GROUP_FULL);
-    struct probe said = probe(&f, "other", "h2", NULL);
+    struct probe said = probe(&f, "other", "h2", nullptr);
     expect_said(&said, OUTCOME_LOCK_HELD, 0);
     assert_int_equal(outcome->n_holders, 2);
     expect_text(outcome->holders[0].holder, "h1");
@@ -164,10 +164,10 @@ static void occurrences_are_compared_by_what_they_mean(void **state)
         {"monday", "monday", true},
         {"monday", "Monday", false},
         {"2026-02-30T00:00:00Z", "2026-02-30T00:00:00z", false},
-        {NULL, NULL, true},
-        {NULL, "monday", false},
+        {nullptr, nullptr, true},
+        {nullptr, "monday", false},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         assert_int_equal(occurrence_is_same(slice_of(cases[i].a), slice_of(cases[i].b)), cases[i].same);
         assert_int_equal(occurrence_is_same(slice_of(cases[i].b), slice_of(cases[i].a)), cases[i].same);
     }
@@ -183,5 +183,5 @@ int main(void)
         cmocka_unit_test(a_probe_leaves_the_last_answer_alone),
         cmocka_unit_test(occurrences_are_compared_by_what_they_mean),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

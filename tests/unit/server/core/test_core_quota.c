@@ -76,7 +76,7 @@ static void a_quota_far_below_the_count_is_reached(void **state)
     for (unsigned n = 0; n < 130; n++) {
         char id[16];
         (void)snprintf(id, sizeof id, "a%u", n);
-        assert_int_equal(acquire(&f, id, NULL, 0), OUTCOME_DONE);
+        assert_int_equal(acquire(&f, id, nullptr, 0), OUTCOME_DONE);
     }
     assert_int_equal(acquire(&f, "a.new", "a*", 1), OUTCOME_CAPACITY);
     fixture_close(&f);
@@ -102,7 +102,7 @@ static void a_quota_refusal_needs_a_log_entry(void **state)
     struct command command = limited("a", "*", 0);
     command.acquire.occurrence = slice_of("x");
     fixture_open_newest(&f);
-    assert_false(lock_table_refuses(f.table, &f.context, &command.acquire, NULL));
+    assert_false(lock_table_refuses(f.table, &f.context, &command.acquire, nullptr));
     expect_code(fixture_apply(&f, &command), OUTCOME_CAPACITY);
     fixture_close(&f);
 }
@@ -133,5 +133,5 @@ int main(void)
         cmocka_unit_test(a_quota_refusal_needs_a_log_entry),
         cmocka_unit_test(a_new_notifier_needs_room_in_the_quota),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -28,7 +28,7 @@ static void open_expected(const char *group, const char *after)
 
 static bool is_overdue(void)
 {
-    job_summary_begin(&summary, f.table, NULL, slice_of("job"));
+    job_summary_begin(&summary, f.table, nullptr, slice_of("job"));
     assert_true(finish_summary(&f));
     return job.overdue.since_wall_ms != 0;
 }
@@ -40,12 +40,12 @@ static void a_reboot_elsewhere_delays_only_its_group_and_its_children(void **sta
         const char *group;
         const char *after;
         bool is_delayed;
-    } cases[] = {{NULL, NULL, false},
-                 {"rack1", NULL, true},
-                 {"rack2", NULL, false},
-                 {NULL, "backup\nos\n", true},
-                 {NULL, "cycle\n", false}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    } cases[] = {{nullptr, nullptr, false},
+                 {"rack1", nullptr, true},
+                 {"rack2", nullptr, false},
+                 {nullptr, "backup\nos\n", true},
+                 {nullptr, "cycle\n", false}};
+    for (size_t i = 0; i < _Countof(cases); i++) {
         open_expected(cases[i].group, cases[i].after);
         declare_member(&f, "h1", (struct constraints){slice_of("cycle"), .parallel = 1, .after = slice_of("job\n")},
                        (struct declaration){.definition = every(HOURLY)});
@@ -59,12 +59,12 @@ static void a_reboot_elsewhere_delays_only_its_group_and_its_children(void **sta
 static void the_reboot_of_a_former_member_delays_nothing(void **state)
 {
     (void)state;
-    open_expected(NULL, NULL);
+    open_expected(nullptr, nullptr);
     join(&f, "h2", false);
     member_run(&f, "h2", RUN_SUCCEEDED);
     time_out(&f, "h2");
     forget(&f, "h2");
-    begin_reboot(&f, "h2", NULL);
+    begin_reboot(&f, "h2", nullptr);
     entry_at(&f, 40);
     assert_true(is_overdue());
     fixture_close(&f);
@@ -74,8 +74,8 @@ static void a_reboot_explains_an_outage_of_up_to_an_hour(void **state)
 {
     (void)state;
     for (int64_t outage_s = 3600; outage_s <= 3601; outage_s++) {
-        open_expected(NULL, NULL);
-        begin_reboot(&f, "h2", NULL);
+        open_expected(nullptr, nullptr);
+        begin_reboot(&f, "h2", nullptr);
         outage(&f, outage_s);
         assert_int_equal(is_overdue(), outage_s > 3600);
         fixture_close(&f);
@@ -85,8 +85,8 @@ static void a_reboot_explains_an_outage_of_up_to_an_hour(void **state)
 static void a_reboot_does_not_explain_a_failed_start(void **state)
 {
     (void)state;
-    open_expected(NULL, NULL);
-    begin_reboot(&f, "h1", NULL);
+    open_expected(nullptr, nullptr);
+    begin_reboot(&f, "h1", nullptr);
     (void)table_open_draft(f.table, slice_of("job@h1"));
     struct firing_image record = firing_new(T0_S, wall_of(600));
     assert_int_equal(reboots_postpone_loss(f.table, &record, wall_of(60)), REBOOT_UNENDED_MS);
@@ -130,7 +130,7 @@ static void the_decline_of_a_trigger_does_not_extend_the_firing_of_the_same_seco
 static void a_reboot_before_1970_is_not_dated(void **state)
 {
     (void)state;
-    open_expected(NULL, NULL);
+    open_expected(nullptr, nullptr);
     uint64_t token = fixture_grant(&f, (struct ask){.id = "job@h1", .ttl_ms = MINUTE_MS});
     f.wall_ahead_ms = -1000000;
     const struct renew_command renewal = {slice_of("job@h1"), token, .phase = PHASE_REBOOTING};
@@ -155,7 +155,7 @@ static void from_version_9_a_skipped_firing_does_not_await_a_host_that_could_ask
         skip.acquire.decline = FIRING_REASON_SKIPPED;
         expect_code(fixture_apply(&f, &skip), OUTCOME_DECLINED);
         firings_at(&f, 20);
-        begin_reboot(&f, "h2", NULL);
+        begin_reboot(&f, "h2", nullptr);
         assert_int_equal(firings_record(&f, 0).awaits_reboot, version == 8);
         fixture_close(&f);
     }
@@ -176,7 +176,7 @@ static void reboot_until(const char *host, int64_t s)
 {
     char id[32];
     (void)snprintf(id, sizeof id, "os@%s", host);
-    begin_reboot(&f, host, NULL);
+    begin_reboot(&f, host, nullptr);
     uint64_t token = f.outcome.grant.token;
     firings_at(&f, s);
     expect_code(fixture_release(&f, id, token, RUN_SUCCEEDED), OUTCOME_DONE);
@@ -213,7 +213,7 @@ static void a_failed_ancestor_within_four_generations_prevents_the_excuse(void *
         const char *failed;
         enum firing_reason reason;
     } cases[] = {{"d", FIRING_REASON_DEPENDENCY}, {"e", FIRING_REASON_REBOOTING}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         firings_open(&f);
         uint64_t token = fixture_grant(&f, (struct ask){.id = cases[i].failed, .ttl_ms = MINUTE_MS});
         expect_code(fixture_release(&f, cases[i].failed, token, RUN_FAILED), OUTCOME_DONE);
@@ -240,13 +240,13 @@ static void a_parent_whose_agent_is_down_prevents_the_excuse(void **state)
         bool is_rolling;
         bool is_down;
     } cases[] = {{false, false}, {false, true}, {true, false}, {true, true}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         firings_open(&f);
         beat(&f, (struct beat){.host = "h1", .jobs = cases[i].is_rolling ? "a@h1\n" : "a\n"});
         if (cases[i].is_rolling) {
             declare_member(&f, "h1", (struct constraints){slice_of("a"), .parallel = 1}, every_ten_minutes());
         } else {
-            firings_add_job(&f, "a", ten_minutely, slice_of(NULL));
+            firings_add_job(&f, "a", ten_minutely, slice_of(nullptr));
         }
         firings_add_job(&f, "job", ten_minutely, slice_of("a\nos\n"));
         if (cases[i].is_down) {
@@ -272,11 +272,11 @@ static void a_blocked_firing_is_excused_if_a_reboot_delayed_the_run_or_filled_th
     } cases[] = {{"h1", 100, FIRING_REASON_REBOOTING},
                  {"unrelated", 100, FIRING_REASON_PREVIOUS_RUNNING},
                  {"unrelated", 590, FIRING_REASON_REBOOTING}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         firings_open(&f);
         beat(&f, (struct beat){.host = "h1"});
         beat(&f, (struct beat){.host = "h2"});
-        firings_add_job(&f, "job", ten_minutely, slice_of(NULL));
+        firings_add_job(&f, "job", ten_minutely, slice_of(nullptr));
         reboot_until(cases[i].host_before_run, -20);
         (void)fixture_grant(&f, (struct ask){.occurrence = "earlier", .ttl_ms = HOUR_MS});
         firings_at(&f, 0);
@@ -297,7 +297,7 @@ static void a_later_reboot_is_an_excuse_only_if_the_job_reboots_or_its_earlier_r
     } cases[] = {{false, false, FIRING_REASON_PREVIOUS_RUNNING},
                  {true, false, FIRING_REASON_REBOOTING},
                  {false, true, FIRING_REASON_REBOOTING}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         const struct constraints constraints = {.parallel = 1, .reboots = cases[i].reboots};
         firings_open(&f);
         declare_member(&f, "h1", constraints, every_ten_minutes());
@@ -331,5 +331,5 @@ int main(void)
         cmocka_unit_test(a_blocked_firing_is_excused_if_a_reboot_delayed_the_run_or_filled_the_window),
         cmocka_unit_test(a_later_reboot_is_an_excuse_only_if_the_job_reboots_or_its_earlier_run_has_ended),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

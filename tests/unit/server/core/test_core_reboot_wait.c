@@ -83,7 +83,7 @@ static void a_host_waits_only_if_that_keeps_the_majority(void **state)
     } cases[] = {{"a", "+", false},   {"a", "++", false},    {"a", "+++", false},
                  {"a", "++-", true},  {"c", "++-", false},   {"web", "++-", false},
                  {"a", "+++-", true}, {"a", "++++-", false}, {"a", "+++--", true}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         for (uint64_t sequence = 0; sequence <= 1; sequence++) {
             struct fixture f;
             firings_open(&f);
@@ -143,7 +143,7 @@ static void from_version_8_a_node_counts_on_every_host_with_its_boot_id(void **s
     (void)state;
     static const char *const hosts[] = {"db", "container"};
     for (uint32_t version = 7; version <= 8; version++) {
-        for (size_t i = 0; i < sizeof hosts / sizeof hosts[0]; i++) {
+        for (size_t i = 0; i < _Countof(hosts); i++) {
             struct fixture f;
             open_with_container(&f, version);
             const struct turn turn = begin_turn(&f, hosts[i]);
@@ -176,7 +176,7 @@ static void containers_with_the_names_of_nodes_still_wait(void **state)
     static const char *const names[] = {"a", "b", "c"};
     struct fixture f;
     firings_open(&f);
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; i < _Countof(names); i++) {
         put_node(&f, names[i], "x");
         put_agent(&f, names[i], "x");
     }
@@ -241,7 +241,7 @@ static void a_token_sees_only_an_awaited_job_in_its_scope(void **state)
     const struct reboot_obstacle own = {REBOOT_AWAITS_JOB, slice_of("web.backup")};
     const struct reboot_obstacle foreign = {REBOOT_AWAITS_JOB, slice_of("db.backup")};
     expect_text(permit_view_obstacle(&permit, own).name, "web.backup");
-    expect_text(permit_view_obstacle(&permit, foreign).name, NULL);
+    expect_text(permit_view_obstacle(&permit, foreign).name, nullptr);
 }
 
 static void a_planned_pause_holds_a_reboot_without_an_agreed_clock(void **state)
@@ -274,5 +274,5 @@ int main(void)
         cmocka_unit_test(a_token_sees_only_an_awaited_job_in_its_scope),
         cmocka_unit_test(a_planned_pause_holds_a_reboot_without_an_agreed_clock),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -14,7 +14,7 @@ static void a_release_gives_the_run(void **state)
 {
     (void)state;
     static const enum run_outcome reported[] = {RUN_SUCCEEDED, RUN_FAILED, RUN_ABANDONED};
-    for (size_t i = 0; i < sizeof reported / sizeof reported[0]; i++) {
+    for (size_t i = 0; i < _Countof(reported); i++) {
         struct fixture f;
         fixture_open(&f);
         uint64_t token = fixture_grant(&f, (struct ask){.holder = "n1", .occurrence = "x", .ttl_ms = MINUTE_MS});
@@ -28,8 +28,8 @@ static void a_release_gives_the_run(void **state)
         expect_text(outcome->run.schedule_id, "job");
         expect_text(outcome->run.holder, "n1");
         expect_text(outcome->run.occurrence, "x");
-        expect_text(outcome->run.actor, NULL);
-        expect_text(outcome->run.reason, NULL);
+        expect_text(outcome->run.actor, nullptr);
+        expect_text(outcome->run.reason, nullptr);
         assert_int_equal(outcome->run.token, token);
         assert_int_equal(outcome->run.duration_ms, 1234);
         assert_int_equal(outcome->run.acquired_wall_ms, acquired_wall_ms);
@@ -66,7 +66,7 @@ static void a_repeated_release_gives_the_first_run(void **state)
     expect_code(fixture_release(&f, "job", token, RUN_FAILED), OUTCOME_DONE);
     static const int again[] = {RUN_FAILED, RUN_SUCCEEDED, RUN_ABANDONED};
     (void)fixture_grant(&f, (struct ask){.holder = "next", .ttl_ms = MINUTE_MS});
-    for (size_t i = 0; i < sizeof again / sizeof again[0]; i++) {
+    for (size_t i = 0; i < _Countof(again); i++) {
         f.now_ms += 10;
         const struct outcome *outcome = fixture_release(&f, "job", token, again[i]);
         expect_code(outcome, OUTCOME_DONE);
@@ -148,7 +148,7 @@ static void failure_after_expiry_changes_nothing(void **state)
 {
     (void)state;
     static const int reported[] = {RUN_FAILED, RUN_ABANDONED};
-    for (size_t i = 0; i < sizeof reported / sizeof reported[0]; i++) {
+    for (size_t i = 0; i < _Countof(reported); i++) {
         struct fixture f;
         fixture_open(&f);
         uint64_t token = fixture_expire(&f, "x");
@@ -165,7 +165,7 @@ static void late_success_without_occurrence_is_recorded_too(void **state)
     (void)state;
     struct fixture f;
     fixture_open(&f);
-    uint64_t token = fixture_expire(&f, NULL);
+    uint64_t token = fixture_expire(&f, nullptr);
     const struct outcome *outcome = fixture_release(&f, "job", token, RUN_OUTCOME_NONE);
     expect_code(outcome, OUTCOME_LOCK_LOST);
     assert_int_equal(outcome->run.late_outcome, RUN_SUCCEEDED);
@@ -207,7 +207,7 @@ static void a_late_success_of_an_evicted_run_closes_its_occurrence(void **state)
         uint64_t unused = fixture_run(&f, "unused", RUN_ABANDONED);
         fixture_run_strings(&f, (struct span){0, 20}, RUN_FAILED);
         const uint64_t tokens[] = {lost, old, unused};
-        for (size_t i = 0; i < sizeof tokens / sizeof tokens[0]; i++) {
+        for (size_t i = 0; i < _Countof(tokens); i++) {
             expect_code(fixture_release(&f, "job", tokens[i], RUN_OUTCOME_NONE), OUTCOME_LOCK_LOST);
             expect_code(fixture_release(&f, "job", tokens[i], RUN_SUCCEEDED), OUTCOME_LOCK_LOST);
             assert_false(f.outcome.has_run);
@@ -263,5 +263,5 @@ int main(void)
         cmocka_unit_test(unknown_tokens_are_lost),
         cmocka_unit_test(a_release_needs_no_room),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

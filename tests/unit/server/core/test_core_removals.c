@@ -119,5 +119,5 @@ int main(void)
         cmocka_unit_test(feature_version_6_keeps_only_a_placeholder_of_a_vanished_host),
         cmocka_unit_test(a_vanished_host_with_many_jobs_is_removed_in_portions),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -210,5 +210,5 @@ int main(void)
         cmocka_unit_test(tokens_that_nobody_has_are_lost),
         cmocka_unit_test(a_renewal_needs_no_room),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -130,5 +130,5 @@ int main(void)
         cmocka_unit_test(only_rows_in_the_scope_of_the_token_make_another_page),
         cmocka_unit_test(a_reboot_is_dated_although_the_record_shows_no_run),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -233,7 +233,7 @@ static void an_upgrade_gives_the_freeze_of_a_restore_no_wall_clock_end(void **st
     expect_code(fixture_apply(&f, &(struct command){COMMAND_RULES, .rules.version = RULES_VERSION_WALL_END}),
                 OUTCOME_DONE);
     f.wall_ahead_ms += 2 * (int64_t)LIMIT_TTL_MS;
-    expect_code(fixture_try(&f, NULL), OUTCOME_FROZEN);
+    expect_code(fixture_try(&f, nullptr), OUTCOME_FROZEN);
     assert_int_equal(fixture_count(&f).freezes, 1); /* the ordinary freeze has ended */
     assert_true(lock_table_freeze_of(f.table, slice_of("*"), &view));
     assert_int_equal(view.remaining_ms, LIMIT_TTL_MS);
@@ -300,5 +300,5 @@ int main(void)
         cmocka_unit_test(an_upgrade_gives_the_freeze_of_a_restore_no_wall_clock_end),
         cmocka_unit_test(no_lost_period_is_stored_before_its_feature_version),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

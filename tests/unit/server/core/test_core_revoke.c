@@ -359,7 +359,7 @@ static void where_nothing_is_held_nothing_is_revoked(void **state)
         assert_int_equal(f.outcome.n_runs, 0);
         assert_false(f.outcome.repeated);
         assert_int_equal(fixture_count(&f).schedules, i);
-        (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+        (void)fixture_run(&f, nullptr, RUN_SUCCEEDED);
     }
     fixture_close(&f);
 }
@@ -421,7 +421,7 @@ static void actor_and_reason_are_bounded(void **state)
         for (int i = 0; i < 3; i++) {
             command.revoke = good;
             at->len = i == 0 ? at->len + 1 : 0;
-            at->base = i == 2 ? NULL : at->base;
+            at->base = i == 2 ? nullptr : at->base;
             expect_code(fixture_apply(&f, &command), OUTCOME_INVALID_FIELD);
             assert_string_equal(f.outcome.field, field == 0 ? "actor" : "reason");
         }
@@ -458,5 +458,5 @@ int main(void)
         cmocka_unit_test(a_token_that_ended_otherwise_is_lost),
         cmocka_unit_test(actor_and_reason_are_bounded),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

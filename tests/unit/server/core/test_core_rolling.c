@@ -289,7 +289,7 @@ static struct command wide_ask(unsigned host_number, uint32_t parallel)
 
 static void allow_plain_holders(struct fixture *f, unsigned n)
 {
-    fixture_join(f, "compact", NULL, n);
+    fixture_join(f, "compact", nullptr, n);
     for (unsigned i = 0; i < n; i++) {
         char holder[16];
         (void)snprintf(holder, sizeof holder, "p%u", i);
@@ -416,7 +416,7 @@ static void a_decline_is_recorded_after_the_timetable_is_deleted(void **state)
     firings_open_with(&f, MINUTELY);
     firings_tick_at(&f, 0);
     uint64_t token = firings_grant(&f, (struct firing_ask){0});
-    expect_code(firings_delete(&f, NULL, true), OUTCOME_DONE);
+    expect_code(firings_delete(&f, nullptr, true), OUTCOME_DONE);
     decline_after_grant(&f, token, FIRING_REASON_DECLINED);
     expect_ledger(&f, "0 missed declined");
     fixture_close(&f);
@@ -453,7 +453,7 @@ static void the_late_success_of_a_forgotten_run_counts_for_its_job(void **state)
         expect_code(apply(&f, member_ask("h1")), OUTCOME_DONE);
     }
     static struct run_view runs[LIMIT_RUNS_PER_SCHEDULE + LIMIT_SLOTS];
-    size_t n_runs = lock_table_runs(f.table, slice_of("compact@h1"), sizeof runs / sizeof runs[0], runs);
+    size_t n_runs = lock_table_runs(f.table, slice_of("compact@h1"), _Countof(runs), runs);
     assert_true(n_runs > 0 && runs[n_runs - 1].token > token);
     expect_code(fixture_release(&f, "compact@h1", token, RUN_SUCCEEDED), OUTCOME_LOCK_LOST);
     assert_true(lock_table_policy(f.table, slice_of("compact"), &view));
@@ -505,7 +505,7 @@ static void an_absent_member_of_another_job_excuses_no_halt(void **state)
     struct fixture f;
     firings_open(&f);
     expect_code(fixture_release(&f, "a@h1", ask_in_group(&f, "a@h1", "a", "g")->grant.token, RUN_FAILED), OUTCOME_DONE);
-    expect_code(ask_in_group(&f, "a@b@h2", "a@b", NULL), OUTCOME_DONE);
+    expect_code(ask_in_group(&f, "a@b@h2", "a@b", nullptr), OUTCOME_DONE);
     const struct agent_report report = {slice_of("1"), HOUR_MS, slice_of("a@b@h2\n"), .cannot_start = slice_of("")};
     const struct heartbeat_command last = {slice_of("h2"), slice_of("agent"), .report = report, .is_stopping = true};
     expect_code(apply(&f, (struct command){COMMAND_HEARTBEAT, .heartbeat = last}), OUTCOME_DONE);
@@ -540,5 +540,5 @@ int main(void)
         cmocka_unit_test(refusals_open_a_bounded_number_of_records),
         cmocka_unit_test(an_absent_member_of_another_job_excuses_no_halt),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

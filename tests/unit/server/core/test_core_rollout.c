@@ -142,5 +142,5 @@ int main(void)
         cmocka_unit_test(a_round_counts_the_hosts_that_joined_before_the_next_one_as_late),
         cmocka_unit_test(a_removed_job_keeps_its_rounds_until_it_returns_as_a_plain_one),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

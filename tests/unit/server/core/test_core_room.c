@@ -35,7 +35,7 @@ static void each_part_has_its_counted_bytes(void **state)
     expect_code(fixture_put_group(&f, "four", 7), OUTCOME_DONE);
     expect_growth(&f, 0, of_group + 4);
     uint64_t before = bytes_of(&f);
-    fixture_join(&f, "job", NULL, 2);
+    fixture_join(&f, "job", nullptr, 2);
     expect_growth(&f, before, COUNTED_SCHEDULE_BYTES + 3 + COUNTED_POLICY_BYTES);
     fixture_join(&f, "job", "four", 2);
     expect_growth(&f, before, COUNTED_SCHEDULE_BYTES + 3 + COUNTED_POLICY_BYTES + 4);
@@ -261,7 +261,7 @@ static void a_groups_form_has_its_bounds(void **state)
     expect_code(fixture_put_group(&f, longest, 1), OUTCOME_INVALID_FIELD);
     assert_string_equal(f.outcome.field, "name");
     expect_code(fixture_put_group(&f, "", 1), OUTCOME_INVALID_FIELD);
-    expect_code(fixture_put_group(&f, NULL, 1), OUTCOME_INVALID_FIELD);
+    expect_code(fixture_put_group(&f, nullptr, 1), OUTCOME_INVALID_FIELD);
     expect_code(fixture_put_group(&f, "g", LIMIT_GROUP_SLOTS + 1), OUTCOME_INVALID_FIELD);
     assert_string_equal(f.outcome.field, "slots");
     struct policy policy = policy_default();
@@ -291,5 +291,5 @@ int main(void)
         cmocka_unit_test(a_group_can_have_ten_thousand_grants),
         cmocka_unit_test(a_groups_form_has_its_bounds),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -306,7 +306,7 @@ static void a_tolerated_canary_holds_the_later_stages_until_it_is_resumed(void *
         open_staged(&fleet, canary_and_zones, tolerant[i]);
         run(&fleet, 0, RUN_FAILED);
         assert_int_equal(ask(&fleet, 1), OUTCOME_EARLIER_STAGE);
-        resume(&fleet, NULL);
+        resume(&fleet, nullptr);
         run(&fleet, 1, RUN_FAILED);
         run(&fleet, 2, RUN_SUCCEEDED);
         run(&fleet, 3, RUN_SUCCEEDED);
@@ -455,7 +455,7 @@ static void a_repeated_decline_replaces_only_the_message_of_its_own_trigger(void
     } declines[] = {{"a", "one", "one"}, {"b", "two", "two"}, {"a", "three", "two"}, {"b", "four", "four"}};
     struct fleet fleet;
     open_fleet(&fleet, 1, (struct constraints){.parallel = 1, .staging = STAGING_REPORTED});
-    for (size_t i = 0; i < sizeof declines / sizeof declines[0]; i++) {
+    for (size_t i = 0; i < _Countof(declines); i++) {
         expect_code(trigger(&fleet, "job", declines[i].key, false), OUTCOME_DONE);
         struct command command = request_of(&fleet, 0);
         command.acquire.decline = FIRING_REASON_DECLINED;
@@ -515,7 +515,7 @@ static void a_reboot_ignores_notifiers_and_locks_without_an_end(void **state)
     (void)state;
     struct fleet fleet;
     open_fleet(&fleet, 1, one_at_a_time);
-    fixture_join(&fleet.f, "mutex", NULL, 2);
+    fixture_join(&fleet.f, "mutex", nullptr, 2);
     (void)fixture_grant(&fleet.f, (struct ask){.id = "mutex", .holder = "elsewhere", .ttl_ms = MINUTE_MS});
     const struct acquire_command endless = {.schedule_id = slice_of("mutex"),
                                             .holder = slice_of(hosts[0]),
@@ -588,5 +588,5 @@ int main(void)
         cmocka_unit_test(a_repeated_decline_replaces_only_the_message_of_its_own_trigger),
         cmocka_unit_test(a_request_with_a_sequence_waits_for_the_host_that_reboots),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

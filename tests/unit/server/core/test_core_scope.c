@@ -67,7 +67,7 @@ static void nothing_in_scope_is_granted(void **state)
         {"db-*", "dc-1", false}, {"db-1*", "db-1", true},   {"d*", "db-1", true},    {"db-1*", "db-2", false},
         {"b*", "db", false},     {"db-10*", "db-1", false}, {"DB-*", "db-1", false}, {"a*", "ab", true},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct fixture f;
         fixture_open_newest(&f);
         expect_code(fixture_put_freeze(&f, cases[i].scope, HOUR_MS), OUTCOME_DONE);
@@ -212,7 +212,7 @@ static void a_frozen_schedule_is_forgotten(void **state)
     (void)state;
     struct fixture f;
     fixture_open_newest(&f);
-    (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+    (void)fixture_run(&f, nullptr, RUN_SUCCEEDED);
     expect_code(fixture_put_freeze(&f, "job", LIMIT_FREEZE_MS), OUTCOME_DONE);
     f.now_ms += LIMIT_FORGET_MS - 1;
     fixture_tick(&f);
@@ -227,8 +227,8 @@ static void a_frozen_schedule_is_forgotten(void **state)
 static void expect_field(struct fixture *f, const struct put_freeze_command *freeze, const char *field)
 {
     const struct command command = {.kind = COMMAND_PUT_FREEZE, .put_freeze = *freeze};
-    expect_code(fixture_apply(f, &command), field == NULL ? OUTCOME_DONE : OUTCOME_INVALID_FIELD);
-    if (field != NULL) {
+    expect_code(fixture_apply(f, &command), field == nullptr ? OUTCOME_DONE : OUTCOME_INVALID_FIELD);
+    if (field != nullptr) {
         assert_string_equal(f->outcome.field, field);
     }
 }
@@ -241,35 +241,35 @@ static void each_field_has_its_bounds(void **state)
     struct slice text = slice_of("x");
     const struct put_freeze_command good = {.scope = text, .actor = text, .reason = text, .ttl_ms = 1};
     struct put_freeze_command freeze = good;
-    expect_field(&f, &freeze, NULL);
-    static const char *const scopes[] = {NULL, "", "**", "a*b", "*a", "a*b*"};
-    for (size_t i = 0; i < sizeof scopes / sizeof scopes[0]; i++) {
+    expect_field(&f, &freeze, nullptr);
+    static const char *const scopes[] = {nullptr, "", "**", "a*b", "*a", "a*b*"};
+    for (size_t i = 0; i < _Countof(scopes); i++) {
         freeze.scope = slice_of(scopes[i]);
         expect_field(&f, &freeze, "scope");
     }
     freeze.scope = long_slice(LIMIT_NAME_BYTES);
-    expect_field(&f, &freeze, NULL);
+    expect_field(&f, &freeze, nullptr);
     freeze.scope = long_slice(LIMIT_NAME_BYTES + 1);
     expect_field(&f, &freeze, "scope");
     freeze = good;
     freeze.actor = slice_of("");
     expect_field(&f, &freeze, "actor");
     freeze.actor = long_slice(LIMIT_NAME_BYTES);
-    expect_field(&f, &freeze, NULL);
+    expect_field(&f, &freeze, nullptr);
     freeze.actor = long_slice(LIMIT_NAME_BYTES + 1);
     expect_field(&f, &freeze, "actor");
     freeze = good;
-    freeze.reason = slice_of(NULL);
+    freeze.reason = slice_of(nullptr);
     expect_field(&f, &freeze, "reason");
     freeze.reason = long_slice(LIMIT_REASON_BYTES);
-    expect_field(&f, &freeze, NULL);
+    expect_field(&f, &freeze, nullptr);
     freeze.reason = long_slice(LIMIT_REASON_BYTES + 1);
     expect_field(&f, &freeze, "reason");
     freeze = good;
     freeze.ttl_ms = 0;
     expect_field(&f, &freeze, "ttl_ms");
     freeze.ttl_ms = LIMIT_FREEZE_MS;
-    expect_field(&f, &freeze, NULL);
+    expect_field(&f, &freeze, nullptr);
     freeze.ttl_ms = LIMIT_FREEZE_MS + 1;
     expect_field(&f, &freeze, "ttl_ms");
     freeze.ttl_ms = UINT64_MAX;
@@ -303,5 +303,5 @@ int main(void)
         cmocka_unit_test(each_field_has_its_bounds),
         cmocka_unit_test(a_freeze_can_last_one_millisecond),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

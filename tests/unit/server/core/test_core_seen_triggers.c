@@ -276,5 +276,5 @@ int main(void)
         cmocka_unit_test(stopping_a_trigger_ends_only_the_firing_that_shares_its_run),
         cmocka_unit_test(a_trigger_for_some_hosts_continues_the_newest_round_or_else_its_own),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

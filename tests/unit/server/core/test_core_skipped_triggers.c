@@ -107,5 +107,5 @@ int main(void)
         cmocka_unit_test(a_shared_trigger_stays_open_after_a_skip_and_a_stop_keeps_the_reason),
         cmocka_unit_test(a_stop_closes_a_drained_members_trigger_as_drained),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

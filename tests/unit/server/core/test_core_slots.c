@@ -34,7 +34,7 @@ static void each_slot_is_granted_to_one_holder(void **state)
     for (size_t i = 0; i < 3; i++) {
         expect_text(outcome->holders[i].holder, by_end[i]);
         expect_text(outcome->holders[i].occurrence, by_end[i]);
-        expect_text(outcome->holders[i].metadata, NULL); /* omitted: with many slots it would dominate the response */
+        expect_text(outcome->holders[i].metadata, nullptr); /* omitted: with many slots it would dominate the response */
         assert_int_equal(outcome->holders[i].remaining_ms, (i + 1) * MINUTE_MS);
     }
     struct schedule_view view;
@@ -166,7 +166,7 @@ static void grants_of_several_schedules_end_in_one_entry(void **state)
         (void)fixture_grant(&f, (struct ask){.id = ids[i * 7 % 3],
                                              .holder = holder,
                                              .ttl_ms = MINUTE_MS + i * 31 % 50,
-                                             .metadata = i % 2 == 0 ? NULL : "{}"});
+                                             .metadata = i % 2 == 0 ? nullptr : "{}"});
     }
     f.now_ms += MINUTE_MS + 24;
     fixture_tick(&f);
@@ -278,17 +278,17 @@ static void runs_are_evicted_in_the_order_of_their_ends(void **state)
     uint64_t lasting = fixture_grant(&f, (struct ask){.holder = "lasting", .ttl_ms = HOUR_MS});
     for (int i = 0; i < 20; i++) {
         f.now_ms += 1;
-        (void)fixture_run(&f, NULL, RUN_FAILED);
+        (void)fixture_run(&f, nullptr, RUN_FAILED);
     }
     f.now_ms += 1;
     expect_code(fixture_release(&f, "job", lasting, RUN_FAILED), OUTCOME_DONE);
     for (int i = 0; i < (int)LIMIT_RUNS_PER_SCHEDULE - 1; i++) {
         f.now_ms += 1;
-        (void)fixture_run(&f, NULL, RUN_FAILED);
+        (void)fixture_run(&f, nullptr, RUN_FAILED);
     }
     expect_code(fixture_release(&f, "job", lasting, RUN_FAILED), OUTCOME_DONE);
     f.now_ms += 1;
-    (void)fixture_run(&f, NULL, RUN_FAILED);
+    (void)fixture_run(&f, nullptr, RUN_FAILED);
     expect_code(fixture_release(&f, "job", lasting, RUN_FAILED), OUTCOME_LOCK_LOST);
     fixture_close(&f);
 }
@@ -361,5 +361,5 @@ int main(void)
         cmocka_unit_test(live_occurrences_go_beyond_the_limit),
         cmocka_unit_test(occurrences_are_forgotten_when_nobody_runs_them_any_more),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -116,7 +116,7 @@ static void change_all(struct fixture *f, const struct ids *ids, int round)
             revoke(f, ids->text[i], (i + round) % 2 == 0);
         }
         if ((i + round) % 7 == 0) {
-            put(f, ids->text[i], round % 2 == 0 ? "text" : NULL);
+            put(f, ids->text[i], round % 2 == 0 ? "text" : nullptr);
         } else if ((i + round) % 11 == 0) {
             delete_policy(f, ids->text[i]);
         }
@@ -175,12 +175,12 @@ static void slots_that_were_freed_are_used_again(void **state)
     name_all(&ids);
     for (int round = 0; round < 5; round++) {
         begin(&f);
-        struct lock_table_snapshot *snapshot = round % 2 == 1 ? lock_table_take_snapshot(f.table) : NULL;
+        struct lock_table_snapshot *snapshot = round % 2 == 1 ? lock_table_take_snapshot(f.table) : nullptr;
         for (int i = 0; i < SCHEDULES; i++) {
             release(&f, ids.text[i], acquire(&f, ids.text[(i * 7 + round) % SCHEDULES]));
             release(&f, ids.text[(i * 7 + round) % SCHEDULES], f.context.index);
         }
-        if (snapshot != NULL) {
+        if (snapshot != nullptr) {
             lock_table_release_snapshot(f.table, snapshot);
         }
         f.now_ms += LIMIT_TTL_MS;
@@ -196,10 +196,10 @@ static void slots_that_were_freed_are_used_again(void **state)
 static size_t graves(const struct table_graveyard *graveyard)
 {
     size_t n = 0;
-    for (const struct schedule *schedule = graveyard->schedules; schedule != NULL; schedule = schedule->next_dead) {
+    for (const struct schedule *schedule = graveyard->schedules; schedule != nullptr; schedule = schedule->next_dead) {
         n++;
     }
-    for (const struct table_chunk *chunk = graveyard->chunks; chunk != NULL; chunk = chunk->next_dead) {
+    for (const struct table_chunk *chunk = graveyard->chunks; chunk != nullptr; chunk = chunk->next_dead) {
         n++;
     }
     return n;
@@ -260,7 +260,7 @@ static void *read_image(void *arg)
 {
     struct reader *reader = arg;
     reader->copy = table_load(reader->snapshot);
-    return NULL;
+    return nullptr;
 }
 
 static void another_thread_reads_while_the_table_changes(void **state)
@@ -274,13 +274,13 @@ static void another_thread_reads_while_the_table_changes(void **state)
         struct digest128 before = lock_table_digest(f.table);
         struct reader reader = {.snapshot = lock_table_take_snapshot(f.table)};
         pthread_t thread;
-        assert_int_equal(pthread_create(&thread, NULL, read_image, &reader), 0);
+        assert_int_equal(pthread_create(&thread, nullptr, read_image, &reader), 0);
         change_all(&f, &ids, round);
         if (round % 4 == 3) {
             f.now_ms += LIMIT_FORGET_MS + HOUR_MS;
             begin(&f);
         }
-        assert_int_equal(pthread_join(thread, NULL), 0);
+        assert_int_equal(pthread_join(thread, nullptr), 0);
         struct digest128 loaded = lock_table_digest(reader.copy);
         assert_memory_equal(before.bytes, loaded.bytes, sizeof before.bytes);
         lock_table_close(reader.copy);
@@ -300,5 +300,5 @@ int main(void)
         cmocka_unit_test(old_copies_of_two_snapshots_are_freed),
         cmocka_unit_test(another_thread_reads_while_the_table_changes),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -141,7 +141,7 @@ static void groups_and_freezes_come_in_order(void **state)
 static size_t graves(const struct table_graveyard *graveyard)
 {
     size_t n = 0;
-    for (const struct table_block *block = graveyard->blocks; block != NULL; block = block->next_dead) {
+    for (const struct table_block *block = graveyard->blocks; block != nullptr; block = block->next_dead) {
         n++;
     }
     return n;
@@ -181,7 +181,7 @@ static void *read_image(void *arg)
 {
     struct reader *reader = arg;
     reader->copy = table_load(reader->snapshot);
-    return NULL;
+    return nullptr;
 }
 
 static void another_thread_reads_while_the_table_changes(void **state)
@@ -194,9 +194,9 @@ static void another_thread_reads_while_the_table_changes(void **state)
         struct digest128 before = lock_table_digest(f.table);
         struct reader reader = {.snapshot = lock_table_take_snapshot(f.table)};
         pthread_t thread;
-        assert_int_equal(pthread_create(&thread, NULL, read_image, &reader), 0);
+        assert_int_equal(pthread_create(&thread, nullptr, read_image, &reader), 0);
         change_all(&f, round);
-        assert_int_equal(pthread_join(thread, NULL), 0);
+        assert_int_equal(pthread_join(thread, nullptr), 0);
         struct digest128 loaded = lock_table_digest(reader.copy);
         assert_memory_equal(before.bytes, loaded.bytes, sizeof before.bytes);
         lock_table_close(reader.copy);
@@ -213,5 +213,5 @@ int main(void)
         cmocka_unit_test(old_copies_do_not_pile_up),
         cmocka_unit_test(another_thread_reads_while_the_table_changes),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

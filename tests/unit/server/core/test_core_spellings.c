@@ -39,7 +39,7 @@ static void open_old(struct fixture *f)
 static void expect_in_every_spelling(struct fixture *f, enum outcome_code code)
 {
     static const char *const spellings[] = {RFC3339, BASIC, OFFSET, WEEK};
-    for (size_t i = 0; i < sizeof spellings / sizeof spellings[0]; i++) {
+    for (size_t i = 0; i < _Countof(spellings); i++) {
         expect_code(
             fixture_acquire(f, (struct ask){.holder = "other", .occurrence = spellings[i], .ttl_ms = MINUTE_MS}), code);
     }
@@ -180,7 +180,7 @@ static void a_retry_in_the_next_period_is_a_repeat(void **state)
 {
     (void)state;
     static const char *const firsts[] = {"2025-12-25T03:00:00.000Z", "@hour" /* as 0.3.0 stored it */};
-    for (size_t i = 0; i < sizeof firsts / sizeof firsts[0]; i++) {
+    for (size_t i = 0; i < _Countof(firsts); i++) {
         struct fixture f;
         open_old(&f);
         uint64_t token = acquire_hour(&f, firsts[i], 0, MINUTE_MS)->grant.token;
@@ -201,8 +201,8 @@ static void a_retry_in_the_next_period_is_a_repeat(void **state)
 static void a_key_of_another_occurrence_is_a_conflict(void **state)
 {
     (void)state;
-    static const char *const others[] = {NULL, "nightly", "2025-12-25T03:00:00.001Z"};
-    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+    static const char *const others[] = {nullptr, "nightly", "2025-12-25T03:00:00.001Z"};
+    for (size_t i = 0; i < _Countof(others); i++) {
         struct fixture f;
         fixture_open_newest(&f);
         expect_code(acquire_hour(&f, others[i], 0, MINUTE_MS), OUTCOME_DONE);
@@ -224,5 +224,5 @@ int main(void)
         cmocka_unit_test(a_retry_in_the_next_period_is_a_repeat),
         cmocka_unit_test(a_key_of_another_occurrence_is_a_conflict),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

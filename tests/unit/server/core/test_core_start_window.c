@@ -75,7 +75,7 @@ static void a_trigger_replaces_a_firing_only_after_its_window(void **state)
         {60, 0, RULES_VERSION_REPLACED_FIRINGS, OUTCOME_DONE},
         {60, HOUR_MS, RULES_VERSION_REPLACED_FIRINGS - 1, OUTCOME_DONE},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         firings_open_with(&f, (struct timetable_definition){.every_ms = 10 * MINUTE_MS, .window_ms = MINUTE_MS});
         f.table->numbers.rules_version = cases[i].rules_version;
         firings_tick_at(&f, cases[i].trigger_s);
@@ -100,7 +100,7 @@ static void an_outdated_host_may_retry_its_granted_firing_until_the_window_ends(
         firings_tick_at(&f, 600);
         firings_run(&f, 600, RUN_FAILED);
         firings_at(&f, 610);
-        expect_code(firings_put(&f, NULL, changed), OUTCOME_DONE);
+        expect_code(firings_put(&f, nullptr, changed), OUTCOME_DONE);
         firings_at(&f, s);
         struct command retry =
             firings_acquire_command(&f, (struct firing_ask){.wants_firing = true, .declaration = &old});
@@ -189,7 +189,7 @@ static void a_planned_pause_is_the_hosts_own_only_if_its_scope_names_a_part_of_t
         const char *scope;
         bool is_own;
     } cases[] = {{"job", false}, {"job@*", false}, {"job@h*", true}, {"job@h1", true}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct firing_view view;
         open_waiting(0);
         const struct put_freeze_command plan = {slice_of(cases[i].scope), slice_of("ops"), slice_of("why"), MINUTE_MS,
@@ -306,5 +306,5 @@ int main(void)
         cmocka_unit_test(other_misses_do_not_count_as_skips),
         cmocka_unit_test(a_skipped_turn_merges_with_several_newer_misses),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -184,14 +184,14 @@ static void without_a_timetable_the_last_run_decides(void **state)
     expect_state(&f, "new");
     (void)fixture_release(&f, "job", token, RUN_FAILED);
     expect_since(&f, "failing", 0);
-    (void)fixture_run(&f, NULL, RUN_ABANDONED);
-    (void)fixture_expire(&f, NULL);
+    (void)fixture_run(&f, nullptr, RUN_ABANDONED);
+    (void)fixture_expire(&f, nullptr);
     fixture_tick(&f);
     expect_since(&f, "failing", 0);
     assert_int_equal(job.history.n_problems, 2);
     assert_true(job.history.problem.has_expired);
     firings_at(&f, 100);
-    (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+    (void)fixture_run(&f, nullptr, RUN_SUCCEEDED);
     expect_since(&f, "ok", 100);
 
     struct policy policy = policy_default();
@@ -270,7 +270,7 @@ static void a_run_is_stuck_beyond_its_expected_duration(void **state)
     entry_at(&f, 100);
     expect_state(&f, "new"); /* the job has no expected duration yet */
     (void)fixture_release(&f, "job", token, RUN_SUCCEEDED);
-    (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+    (void)fixture_run(&f, nullptr, RUN_SUCCEEDED);
     (void)grant_for_an_hour(&f, "h1");
     entry_at(&f, 100 + 3 * 100 + 60);
     expect_state(&f, "ok");
@@ -311,7 +311,7 @@ static void an_old_run_is_of_a_script_if_the_service_named_its_firing_and_no_age
         bool has_agent;
         bool is_scripted;
     } cases[] = {{true, false, true}, {true, true, false}, {false, false, false}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct fixture f;
         firings_open_version(&f, RULES_VERSION_OUTLIVED_LOCKS - 1);
         declare(&f, "h1", 1000);
@@ -463,9 +463,9 @@ static void a_deleted_timetable_leaves_no_job_until_it_runs_again(void **state)
     firings_open_with(&f, HOURLY);
     firings_tick_at(&f, 0);
     firings_run(&f, 0, RUN_FAILED);
-    expect_code(firings_delete(&f, NULL, true), OUTCOME_DONE);
+    expect_code(firings_delete(&f, nullptr, true), OUTCOME_DONE);
     expect_state(&f, "no job");
-    (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+    (void)fixture_run(&f, nullptr, RUN_SUCCEEDED);
     expect_state(&f, "ok");
     fixture_close(&f);
 }
@@ -478,7 +478,7 @@ static void a_schedule_that_is_no_job_has_no_problem(void **state)
     firings_tick_at(&f, 0);
     firings_run(&f, 0, RUN_FAILED);
     assert_true(job_has_problem(f.table, slice_of("job"), now_of(&f)));
-    expect_code(firings_delete(&f, NULL, true), OUTCOME_DONE);
+    expect_code(firings_delete(&f, nullptr, true), OUTCOME_DONE);
     assert_false(job_has_problem(f.table, slice_of("job"), now_of(&f)));
     fixture_close(&f);
 }
@@ -853,7 +853,7 @@ static void a_lock_without_an_end_is_never_stuck(void **state)
     (void)state;
     struct fixture f;
     firings_open(&f);
-    (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+    (void)fixture_run(&f, nullptr, RUN_SUCCEEDED);
     const struct acquire_command endless = {slice_of("job"), slice_of("h1"), .idempotency_key = slice_of("key"),
                                             .is_endless = true};
     expect_code(fixture_apply(&f, &(struct command){COMMAND_ACQUIRE, .acquire = endless}), OUTCOME_DONE);
@@ -990,7 +990,7 @@ static void a_freeze_or_the_job_may_end_between_two_steps(void **state)
     assert_int_equal(job.state, JOB_NEW);
 
     assert_false(status_scan_step(f.table, &scan, now_of(&f), &match));
-    job_summary_begin(&summary, f.table, NULL, slice_of("job"));
+    job_summary_begin(&summary, f.table, nullptr, slice_of("job"));
     (void)fixture_apply(&f, &(struct command){COMMAND_PURGE_SCHEDULE, .purge_schedule = {slice_of("job@h1")}});
     assert_string_equal(scan_all(&f, &scan), "");
     while (!job_summary_step(&summary, f.table, now_of(&f))) {
@@ -1063,5 +1063,5 @@ int main(void)
         cmocka_unit_test(a_freeze_or_the_job_may_end_between_two_steps),
         cmocka_unit_test(only_the_freeze_of_a_restore_shows_as_one),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -20,14 +20,14 @@ static void put_ack(struct fixture *f, const char *id, struct slice hashes, uint
 
 static void walk_first(struct fixture *f)
 {
-    job_summary_begin(&summary, f->table, NULL, slice_of("job"));
+    job_summary_begin(&summary, f->table, nullptr, slice_of("job"));
     while (!job_summary_step(&summary, f->table, now_of(f)) && !summary.is_counting) {
     }
 }
 
 static void acknowledge(struct fixture *f)
 {
-    job_summary_begin(&summary, f->table, NULL, slice_of("job"));
+    job_summary_begin(&summary, f->table, nullptr, slice_of("job"));
     job_summary_prepare_ack(&summary);
     assert_true(finish_summary(f));
     status_job_causes(f->table, &summary, now_of(f), &job, &causes);
@@ -37,7 +37,7 @@ static void acknowledge(struct fixture *f)
 static bool is_acknowledged(struct fixture *f, const char *state)
 {
     expect_state(f, state);
-    return job.ack != NULL;
+    return job.ack != nullptr;
 }
 
 static void open_round(struct fixture *f)
@@ -479,7 +479,7 @@ static void add_down_host(struct fixture *f, unsigned number)
         {COMMAND_HEARTBEAT, .heartbeat = {.host = slice_of(host), .agent = slice_of("a"), .report = report}},
         {COMMAND_AGENT_TIMEOUT, .agent_timeout = {.host = slice_of(host), .agent = slice_of("a")}},
     };
-    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+    for (size_t i = 0; i < _Countof(commands); i++) {
         fixture_begin_entry(f);
         lock_table_apply(f->table, &f->context, &commands[i], &f->outcome);
         expect_code(&f->outcome, OUTCOME_DONE);
@@ -515,7 +515,7 @@ static void the_list_of_acknowledged_jobs_leaves_out_expired_acks(void **state)
     f.now_ms += MINUTE_MS - 1;
     expect_text(status_next_acknowledged(f.table, slice_of(""), now_of(&f)), "a");
     expect_text(status_next_acknowledged(f.table, slice_of("a"), now_of(&f)), "b");
-    expect_text(status_next_acknowledged(f.table, slice_of("b"), now_of(&f)), NULL);
+    expect_text(status_next_acknowledged(f.table, slice_of("b"), now_of(&f)), nullptr);
     f.now_ms++;
     expect_text(status_next_acknowledged(f.table, slice_of(""), now_of(&f)), "b");
     fixture_close(&f);
@@ -548,5 +548,5 @@ int main(void)
         cmocka_unit_test(no_ack_holds_with_more_causes_than_fit),
         cmocka_unit_test(the_list_of_acknowledged_jobs_leaves_out_expired_acks),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -37,7 +37,7 @@ static void a_host_that_returns_while_its_job_is_read_is_not_named_as_absent(voi
     expect_text(job.absent_host.name, "h1");
     beat(&f, (struct beat){.host = "h1", .jobs = "job@h1\n"});
     assert_true(status_of_job(f.table, &summary, now_of(&f), &job));
-    expect_text(job.absent_host.name, NULL);
+    expect_text(job.absent_host.name, nullptr);
     fixture_close(&f);
 }
 
@@ -58,7 +58,7 @@ static void reboot_h1_for_another_job(struct fixture *f)
 
 static enum job_state look_among_other_jobs(struct fixture *f)
 {
-    job_summary_begin(&summary, f->table, NULL, slice_of("job"));
+    job_summary_begin(&summary, f->table, nullptr, slice_of("job"));
     assert_true(finish_summary(f));
     return job.state;
 }
@@ -87,7 +87,7 @@ static void a_turn_awaits_a_reboot_exactly_if_that_keeps_it_from_starting(void *
         struct constraints constraints;
         bool h2_waits;
     } cases[] = {{{.parallel = 1}, true}, {{.parallel = 2}, false}, {{.parallel = 2, .halts = true}, true}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct fixture f;
         firings_open(&f);
         join_with(&f, "h1", cases[i].constraints);
@@ -243,7 +243,7 @@ static void report_definition(struct fixture *f, const char *host, char digit)
                                         .forget_after_ms = HOUR_MS,
                                         .jobs = slice_of("job\n"),
                                         .cannot_start = slice_of(""),
-                                        .definitions = slice_of(digit != '0' ? digits : NULL)};
+                                        .definitions = slice_of(digit != '0' ? digits : nullptr)};
     const struct heartbeat_command heartbeat = {.host = slice_of(host), .agent = slice_of("a"), .report = report};
     expect_code(fixture_apply(f, &(struct command){.kind = COMMAND_HEARTBEAT, .heartbeat = heartbeat}), OUTCOME_DONE);
 }
@@ -253,10 +253,10 @@ static void a_definition_differs_from_the_majority_of_live_hosts_that_report_one
     (void)state;
     const char *const hosts[] = {"a-down", "a-silent", "odd", "h2", "h1", "h3"};
     const char *const cases[] = {"101222", "202111"};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct fixture f;
         firings_open_with(&f, HOURLY);
-        for (size_t n = 0; n < sizeof hosts / sizeof hosts[0]; n++) {
+        for (size_t n = 0; n < _Countof(hosts); n++) {
             report_definition(&f, hosts[n], cases[i][n]);
         }
         time_out(&f, "a-down");
@@ -278,7 +278,7 @@ static void the_first_firing_that_any_host_has_closed_early_is_noted(void **stat
     firings_open(&f);
     join_with(&f, "h1", (struct constraints){.parallel = 2});
     join_with(&f, "h2", (struct constraints){.parallel = 2});
-    for (size_t i = 0; i < sizeof asks / sizeof asks[0]; i++) {
+    for (size_t i = 0; i < _Countof(asks); i++) {
         const char *id = member_id(asks[i].holder, "");
         struct command command = firings_acquire_command(&f, asks[i]);
         command.acquire.schedule_id = slice_of(id);
@@ -364,5 +364,5 @@ int main(void)
         cmocka_unit_test(a_run_does_not_overrun_after_its_host_went_down),
         cmocka_unit_test(neither_a_running_nor_an_unplanned_instant_is_noted_as_closed),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

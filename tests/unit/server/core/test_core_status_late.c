@@ -52,7 +52,7 @@ static struct command fire(struct fixture *f, bool is_trigger)
     } else {
         tick_all_at(f, 0);
     }
-    return firings_acquire_command(f, (struct firing_ask){.occurrence = is_trigger ? name : NULL});
+    return firings_acquire_command(f, (struct firing_ask){.occurrence = is_trigger ? name : nullptr});
 }
 
 static void expect_failing_from(struct fixture *f, int64_t s, bool fails)
@@ -89,12 +89,12 @@ static void a_host_gets_the_time_for_a_retry_again_after_its_reboot(void **state
         declare_with(&f, (struct declared){.id = "job", .host = "h1"});
         tick_all_at(&f, 0);
         firings_run(&f, 0, RUN_FAILED);
-        begin_reboot(&f, "h1", NULL);
+        begin_reboot(&f, "h1", nullptr);
         firings_at(&f, 200);
         expect_code(fixture_release(&f, "os@h1", f.outcome.grant.token, RUN_SUCCEEDED), OUTCOME_DONE);
         firings_at(&f, 200 + STATUS_RETRY_MS / 1000 - 1 + is_late);
         (void)firings_grant(&f, (struct firing_ask){0});
-        job_summary_begin(&summary, f.table, NULL, slice_of("job"));
+        job_summary_begin(&summary, f.table, nullptr, slice_of("job"));
         assert_true(finish_summary(&f));
         assert_int_equal(job.state, is_late ? JOB_FAILING : JOB_NEW);
         fixture_close(&f);
@@ -112,7 +112,7 @@ static void a_declined_firing_is_lost_unless_its_job_has_parents(void **state)
         struct command ask = fire(&f, false);
         ask.acquire.decline = FIRING_REASON_DECLINED;
         (void)fixture_apply(&f, &ask);
-        declared.constraints.after = slice_of(has_parent ? "parent\n" : NULL);
+        declared.constraints.after = slice_of(has_parent ? "parent\n" : nullptr);
         declare_with(&f, declared);
         expect_ledger(&f, "0 open declined");
         expect_failing_from(&f, 90, !has_parent);
@@ -133,7 +133,7 @@ static void only_triggers_and_jobs_with_stages_wait_out_a_cooldown(void **state)
         {.id = "job", .is_trigger = true},
         {.id = "job@h1", .constraints = {.job = slice_of("job"), .parallel = 1, .staging = STAGING_FIXED}},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct fixture f;
         const char *id = cases[i].id;
         struct policy policy = policy_default();
@@ -389,7 +389,7 @@ static struct command open_paused_once(struct fixture *f, bool is_rolling)
     put.put_timetable.declaration.has_expected_every = true;
     put.put_timetable.has_constraints = is_rolling;
     put.put_timetable.constraints =
-        (struct constraints){.job = slice_of(is_rolling ? "job" : NULL), .parallel = is_rolling};
+        (struct constraints){.job = slice_of(is_rolling ? "job" : nullptr), .parallel = is_rolling};
     expect_code(fixture_apply(f, &put), OUTCOME_DONE);
     tick_all_at(f, 0);
     expect_code(fixture_put_freeze(f, "job", 10000), OUTCOME_DONE);
@@ -465,5 +465,5 @@ int main(void)
         cmocka_unit_test(a_one_time_job_is_not_overdue_while_a_host_starts_it_after_the_pause),
         cmocka_unit_test(a_pause_has_not_cost_a_one_time_job_a_firing_that_has_an_attempt),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

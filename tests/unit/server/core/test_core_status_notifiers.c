@@ -36,7 +36,7 @@ static void put_state(struct fixture *f, uint64_t token, const char *text)
 /* Starts a notifier on h1, and returns the fencing token of its lock. */
 static uint64_t start_notifier(struct fixture *f)
 {
-    put_state(f, 0, NULL);
+    put_state(f, 0, nullptr);
     return fixture_grant(f, (struct ask){.id = "alerts", .ttl_ms = MINUTE_MS});
 }
 
@@ -62,7 +62,7 @@ static void a_malformed_report_does_not_count(void **state)
     };
     firings_open(&f);
     uint64_t token = start_notifier(&f);
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         put_state(&f, token, cases[i].text);
         assert_int_equal(has_fault(&f), cases[i].counts);
     }
@@ -104,7 +104,7 @@ static void a_report_with_an_impossible_time_is_a_fault_without_a_date(void **st
     firings_open(&f);
     firings_at(&f, 0);
     uint64_t token = start_notifier(&f);
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char text[64] = "";
         (void)snprintf(text, sizeof text, "\nreport 6 %lld %lld ", cases[i].wall_ms, cases[i].undelivered_ms);
         put_state(&f, token, text);
@@ -140,7 +140,7 @@ static void a_notifier_from_a_snapshot_without_runs_has_no_holder(void **state)
     struct table_image numbers = {0};
     struct schedule_image image = {0};
     firings_open(&f);
-    put_state(&f, 0, NULL);
+    put_state(&f, 0, nullptr);
     struct lock_table_snapshot *snapshot = lock_table_take_snapshot(f.table);
     lock_table_snapshot_table(snapshot, &numbers);
     assert_true(lock_table_snapshot_next(snapshot, &image));
@@ -152,7 +152,7 @@ static void a_notifier_from_a_snapshot_without_runs_has_no_holder(void **state)
     assert_int_equal(lock_table_load_end(loaded.table), ERROR_NONE);
     lock_table_release_snapshot(f.table, snapshot);
     assert_true(has_fault(&loaded));
-    expect_text(fault.holder, NULL);
+    expect_text(fault.holder, nullptr);
     lock_table_close(loaded.table);
     fixture_close(&f);
 }
@@ -166,5 +166,5 @@ int main(void)
         cmocka_unit_test(a_notifier_may_be_silent_while_its_host_reboots),
         cmocka_unit_test(a_notifier_from_a_snapshot_without_runs_has_no_holder),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

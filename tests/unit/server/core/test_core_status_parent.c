@@ -32,8 +32,8 @@ static void only_a_direct_parent_is_named(void **state)
     const struct slice prefix = slice_of("c");
     firings_open(&f);
     firings_add_job(&f, "a", HOURLY, slice_of("b\n"));
-    expect_text(find(&f, NULL, "a\n").id, "a");
-    assert_false(find(&f, NULL, "a\n").is_hidden);
+    expect_text(find(&f, nullptr, "a\n").id, "a");
+    assert_false(find(&f, nullptr, "a\n").is_hidden);
     assert_true(find(&f, &(struct permit){.prefixes = &prefix, .n_prefixes = 1}, "a\n").is_hidden);
     fixture_close(&f);
 }
@@ -43,10 +43,10 @@ static void only_a_rolling_parent_that_has_fired_has_a_round(void **state)
     (void)state;
     struct fixture f;
     open_rolling(&f, false);
-    assert_false(find(&f, NULL, "job\n").has_round);
+    assert_false(find(&f, nullptr, "job\n").has_round);
     tick_all_at(&f, 0);
-    assert_true(find(&f, NULL, "job\n").has_round);
-    assert_false(find(&f, NULL, "unknown\n").has_round);
+    assert_true(find(&f, nullptr, "job\n").has_round);
+    assert_false(find(&f, nullptr, "unknown\n").has_round);
     fixture_close(&f);
 }
 
@@ -67,7 +67,7 @@ static void a_rerun_ends_a_round_only_if_it_is_of_an_older_firing(void **state)
         request.acquire.knows_reruns = true;
         expect_code(fixture_apply(&f, &request), OUTCOME_DONE);
         expect_code(fixture_release(&f, "job@h1", f.outcome.grant.token, RUN_SUCCEEDED), OUTCOME_DONE);
-        assert_int_equal(find(&f, NULL, "job\n").has_round, rerun_of_s == 0);
+        assert_int_equal(find(&f, nullptr, "job\n").has_round, rerun_of_s == 0);
         fixture_close(&f);
     }
 }
@@ -78,7 +78,7 @@ static const struct constraints all_at_once = {.parallel = PARALLEL_ALL};
 
 static struct blocking_parent find_job(struct fixture *f)
 {
-    return find(f, NULL, "job\n");
+    return find(f, nullptr, "job\n");
 }
 
 static void trigger(struct fixture *f, const char *id)
@@ -94,7 +94,7 @@ static void a_parent_that_has_succeeded_is_left_out(void **state)
     firings_open_with(&f, HOURLY);
     firings_tick_at(&f, 0);
     firings_run(&f, 0, RUN_SUCCEEDED);
-    expect_text(find(&f, NULL, "job\na\n").id, "a");
+    expect_text(find(&f, nullptr, "job\na\n").id, "a");
     fixture_close(&f);
 }
 
@@ -106,7 +106,7 @@ static void a_running_parent_is_named_only_if_no_other_blocks(void **state)
     firings_tick_at(&f, 0);
     (void)firings_grant(&f, (struct firing_ask){0});
     assert_true(find_job(&f).pending.is_running);
-    expect_text(find(&f, NULL, "job\na\n").id, "a");
+    expect_text(find(&f, nullptr, "job\na\n").id, "a");
     fixture_close(&f);
 }
 
@@ -130,7 +130,7 @@ static void an_idle_parent_is_named_only_to_a_token_that_covers_it(void **state)
     struct fixture f;
     const struct slice prefix = slice_of("job");
     firings_open(&f);
-    firings_add_job(&f, "a", HOURLY, slice_of(NULL));
+    firings_add_job(&f, "a", HOURLY, slice_of(nullptr));
     firings_add_job(&f, "job", HOURLY, slice_of("a\n"));
     tick_all_at(&f, 0);
     struct command request = firings_acquire_command(&f, (struct firing_ask){0});
@@ -143,8 +143,8 @@ static void an_idle_parent_is_named_only_to_a_token_that_covers_it(void **state)
                                    .last_instant_s = last_instant_s};
     struct job_status child = {.id = slice_of("job"), .constraints.after = slice_of("a\n")};
     status_find_idle_parent(f.table, &search, &child);
-    expect_text(child.cause.parent.id, NULL);
-    search.permit = NULL;
+    expect_text(child.cause.parent.id, nullptr);
+    search.permit = nullptr;
     status_find_idle_parent(f.table, &search, &child);
     expect_text(child.cause.parent.id, "a");
     fixture_close(&f);
@@ -175,7 +175,7 @@ static void the_pause_of_one_host_does_not_hold_a_running_parent(void **state)
     expect_code(member_ask(&f, "h1", FIRING_REASON_NONE), OUTCOME_DONE);
     uint64_t token = f.outcome.grant.token;
     drain(&f, "h1");
-    expect_text(find_job(&f).held_host, NULL);
+    expect_text(find_job(&f).held_host, nullptr);
     expect_code(fixture_release(&f, "job@h1", token, RUN_FAILED), OUTCOME_DONE);
     expect_text(find_job(&f).held_host, "h2");
     fixture_close(&f);
@@ -190,7 +190,7 @@ static void from_version_12_a_paused_host_does_not_hold_a_parent_that_has_anothe
         join(&f, "h1", false);
         join(&f, "h2", false);
         expect_code(fixture_put_freeze(&f, "job@h1", HOUR_MS), OUTCOME_DONE);
-        expect_text(find_job(&f).held_host, version == 12 ? NULL : "h1");
+        expect_text(find_job(&f).held_host, version == 12 ? nullptr : "h1");
         fixture_close(&f);
     }
 }
@@ -277,7 +277,7 @@ static void the_searches_for_a_waiting_and_a_paused_host_are_bounded(void **stat
         expect_code(member_ask(&f, "h1", FIRING_REASON_NONE), OUTCOME_DONE);
         expect_code(fixture_release(&f, "job@h1", f.outcome.grant.token, RUN_FAILED), OUTCOME_DONE);
         expect_code(fixture_put_freeze(&f, "job@h1", HOUR_MS), OUTCOME_DONE);
-        expect_text(find_job(&f).held_host, n < STEP_SCHEDULES ? "h1" : NULL);
+        expect_text(find_job(&f).held_host, n < STEP_SCHEDULES ? "h1" : nullptr);
         fixture_close(&f);
     }
 }
@@ -299,5 +299,5 @@ int main(void)
         cmocka_unit_test(a_child_waits_while_a_paused_host_holds_another_lock),
         cmocka_unit_test(the_searches_for_a_waiting_and_a_paused_host_are_bounded),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -53,7 +53,7 @@ static unsigned listed_state(struct fixture *f, struct status_scan scan)
 
 static void check_filters(struct traffic *t, const struct permit *permit)
 {
-    static const char *const parts[] = {NULL, NULL, "j", "next"};
+    static const char *const parts[] = {nullptr, nullptr, "j", "next"};
     struct status_scan scan = {.permit = permit, .prefix = slice_of(parts[traffic_below(t, 4)])};
     scan.search = slice_of(parts[traffic_below(t, 4)]);
     scan.filter.after_id = slice_of(parts[traffic_below(t, 4)]);
@@ -107,7 +107,7 @@ static bool next_round(struct lock_table *table, struct round_reader *reader)
     while (!reader->is_done && !is_found) {
         is_found = round_reader_step(table, reader);
     }
-    reader->arg = NULL;
+    reader->arg = nullptr;
     expect(n_hosts == (is_found ? reader->round.n_hosts : 0));
     return is_found;
 }
@@ -150,7 +150,7 @@ static unsigned check_job(struct traffic *t, const char *id)
 {
     const struct slice prefixes[] = {slice_of("a"), slice_of("n")};
     const struct permit narrow = {.role = PERMIT_READ, .prefixes = prefixes, .n_prefixes = 2};
-    const struct permit *permit = traffic_below(t, 2) == 0 ? &narrow : NULL;
+    const struct permit *permit = traffic_below(t, 2) == 0 ? &narrow : nullptr;
     struct fixture *f = &t->f;
     job_summary_begin(&summary, f->table, permit, slice_of(id));
     while (!job_summary_step(&summary, f->table, now_of(f))) {
@@ -161,7 +161,7 @@ static unsigned check_job(struct traffic *t, const char *id)
         state != NO_JOB && !summary.is_rolling && slice_is_present(participant_host(job.id, job.constraints.job));
     expect(listed == (is_member ? NO_JOB : state));
     if (listed != NO_JOB && step % 8 == 0) {
-        expect(permit == NULL || !slice_begins(job.halt.job, slice_of("job")));
+        expect(permit == nullptr || !slice_begins(job.halt.job, slice_of("job")));
         check_detail(f->table);
         check_filters(t, permit);
         check_rounds(f->table);
@@ -193,5 +193,5 @@ static void all_views_of_a_job_agree(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(all_views_of_a_job_agree)};
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

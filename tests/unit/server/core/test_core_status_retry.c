@@ -27,8 +27,8 @@ static void a_failed_host_that_reboots_is_not_away(void **state)
     time_out(&f, "h1");
     expect_state(&f, "failing");
     assert_true(job.halt.retry.is_away);
-    begin_reboot(&f, "h1", NULL);
-    job_summary_begin(&summary, f.table, NULL, slice_of("job"));
+    begin_reboot(&f, "h1", nullptr);
+    job_summary_begin(&summary, f.table, nullptr, slice_of("job"));
     assert_true(finish_summary(&f));
     assert_false(job.halt.retry.is_away);
     assert_int_equal(job.halt.agent, AGENT_UP);
@@ -173,7 +173,7 @@ static void the_search_for_a_missing_canary_skips_failed_hosts_and_is_bounded(vo
         uint64_t token = fixture_grant(&f, (struct ask){.id = id, .holder = host, .ttl_ms = MINUTE_MS});
         expect_code(fixture_release(&f, id, token, RUN_FAILED), OUTCOME_DONE);
     }
-    expect_text(facts_of("job@h1").missing_canary, NULL);
+    expect_text(facts_of("job@h1").missing_canary, nullptr);
     fixture_close(&f);
 }
 
@@ -191,5 +191,5 @@ int main(void)
         cmocka_unit_test(the_seen_token_of_a_rolling_job_covers_all_hosts),
         cmocka_unit_test(the_search_for_a_missing_canary_skips_failed_hosts_and_is_bounded),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -245,7 +245,7 @@ static void two_requests_are_early_if_both_are_near_the_next_firing_by_a_similar
         {&weekly, HOUR_S + 900, HOUR_S, true},
         {&weekly, HOUR_S + 901, HOUR_S, false},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         open_with_crontab(*cases[i].crontab);
         (void)take((struct request){.at_s = crontab.period_s - cases[i].older_lead_s});
         (void)take((struct request){.at_s = 2 * crontab.period_s - cases[i].newer_lead_s});
@@ -298,7 +298,7 @@ static void an_early_request_counts_only_while_its_run_is_kept(void **state)
         (void)take((struct request){.at_s = DAY_S - HOUR_S});
         advance_to(DAY_S);
         for (unsigned i = 2; i < n_runs; i++) {
-            (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+            (void)fixture_run(&f, nullptr, RUN_SUCCEEDED);
         }
         (void)take((struct request){.at_s = 2 * DAY_S - HOUR_S});
         advance_to(2 * DAY_S);
@@ -335,5 +335,5 @@ int main(void)
         cmocka_unit_test(an_early_request_counts_only_while_its_run_is_kept),
         cmocka_unit_test(early_requests_are_no_longer_noted_once_an_agent_has_the_job),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -78,7 +78,7 @@ static void a_grant_whose_run_was_gone_before_its_firing_was_recorded_shows_no_d
     firings_open(&f);
     firings_run(&f, 0, RUN_SUCCEEDED);
     for (unsigned i = 0; i < LIMIT_RUNS_PER_SCHEDULE; i++) {
-        (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+        (void)fixture_run(&f, nullptr, RUN_SUCCEEDED);
     }
     declare_every(HOUR_S);
     firings_tick_at(&f, 0);
@@ -185,7 +185,7 @@ static void a_participant_need_not_ask_until_its_reboot_has_ended(void **state)
 {
     (void)state;
     open_with_participant();
-    begin_reboot(&f, "h1", NULL);
+    begin_reboot(&f, "h1", nullptr);
     uint64_t token = f.outcome.grant.token;
     entry_at(&f, HOUR_S + UNASKED_S);
     assert_string_equal(failing_jobs(), "");
@@ -311,5 +311,5 @@ int main(void)
         cmocka_unit_test(a_running_firing_without_its_run_is_not_late),
         cmocka_unit_test(an_open_firing_without_a_timetable_has_no_deadline),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

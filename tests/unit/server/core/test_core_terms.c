@@ -164,7 +164,7 @@ static void a_schedule_cools_down_after_each_grant_whatever_became_of_it(void **
 {
     (void)state;
     static const int ends[] = {RUN_SUCCEEDED, RUN_FAILED, RUN_ABANDONED, RUN_EXPIRED, RUN_REVOKED};
-    for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
+    for (size_t i = 0; i < _Countof(ends); i++) {
         struct fixture f;
         fixture_open(&f);
         struct policy policy = policy_default();
@@ -201,10 +201,10 @@ static void a_cool_down_follows_the_current_policy(void **state)
     policy.min_hold_ms = LIMIT_NUMBER_MAX;
     f.now_ms += 1000;
     expect_code(fixture_put(&f, "job", policy), OUTCOME_DONE);
-    expect_code(fixture_try(&f, NULL), OUTCOME_COOLING_DOWN);
+    expect_code(fixture_try(&f, nullptr), OUTCOME_COOLING_DOWN);
     assert_int_equal(f.outcome.remaining_ms, LIMIT_NUMBER_MAX - 1000);
     expect_code(fixture_delete(&f, "job"), OUTCOME_DONE);
-    expect_code(fixture_try(&f, NULL), OUTCOME_DONE);
+    expect_code(fixture_try(&f, nullptr), OUTCOME_DONE);
     fixture_close(&f);
 }
 
@@ -240,7 +240,7 @@ static void slots_cool_down_together(void **state)
     }
     policy.min_hold_ms = 20000;
     expect_code(fixture_put(&f, "job", policy), OUTCOME_DONE);
-    expect_code(fixture_try(&f, NULL), OUTCOME_COOLING_DOWN);
+    expect_code(fixture_try(&f, nullptr), OUTCOME_COOLING_DOWN);
     assert_int_equal(f.outcome.remaining_ms, granted_ms + 20000 - f.now_ms);
     fixture_close(&f);
 }
@@ -273,11 +273,11 @@ static void the_last_success_is_remembered(void **state)
     /* Repeating it does not count as a new success. */
     expect_code(fixture_release(&f, "job", late, RUN_SUCCEEDED), OUTCOME_LOCK_LOST);
     assert_int_equal(view_of(&f).last_success_wall_ms, f.context.wall_ms - 5000);
-    (void)fixture_run(&f, NULL, RUN_SUCCEEDED);
+    (void)fixture_run(&f, nullptr, RUN_SUCCEEDED);
     int64_t wall_ms = f.context.wall_ms;
     for (unsigned i = 0; i < LIMIT_RUNS_PER_SCHEDULE; i++) {
         f.now_ms += 5000;
-        (void)fixture_run(&f, NULL, RUN_FAILED);
+        (void)fixture_run(&f, nullptr, RUN_FAILED);
     }
     assert_int_equal(view_of(&f).last_success_wall_ms, wall_ms);
     expect_code(fixture_put(&f, "job", policy_full()), OUTCOME_DONE);
@@ -342,5 +342,5 @@ int main(void)
         cmocka_unit_test(a_success_is_remembered_before_there_is_a_policy),
         cmocka_unit_test(the_runs_are_listed_newest_first),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -259,7 +259,7 @@ static void schedules_are_forgotten_in_order_across_a_wraparound(void **state)
     static const uint64_t times_ms[] = {1, (1ull << 40) - LIMIT_FORGET_MS - 500, (1ull << 39) - LIMIT_FORGET_MS - 500,
                                         (7ull << 40) - LIMIT_FORGET_MS - 500};
     static const char *const ids[] = {"q", "a", "z", "m", "b", "y"};
-    for (size_t i = 0; i < sizeof times_ms / sizeof times_ms[0]; i++) {
+    for (size_t i = 0; i < _Countof(times_ms); i++) {
         struct fixture f;
         fixture_open(&f);
         f.now_ms = times_ms[i];
@@ -391,5 +391,5 @@ int main(void)
         cmocka_unit_test(a_leader_raises_the_member_ids_and_nothing_lowers_them),
         cmocka_unit_test(the_counts_are_those_of_the_last_entry),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

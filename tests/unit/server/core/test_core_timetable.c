@@ -85,12 +85,12 @@ static void only_an_admin_changes_an_enforced_timetable(void **state)
     expect_code(firings_put(&f, "h1", enforced), OUTCOME_DONE);
     assert_true(firings_put(&f, "h1", every_s(60))->timetable->plan.definition.is_enforced);
     expect_code(firings_put(&f, "h1", every_s(30)), OUTCOME_FORBIDDEN);
-    expect_code(firings_delete(&f, NULL, false), OUTCOME_FORBIDDEN);
+    expect_code(firings_delete(&f, nullptr, false), OUTCOME_FORBIDDEN);
     assert_false(firings_delete(&f, "h1", false)->is_timetable_gone);
-    assert_true(firings_delete(&f, NULL, true)->is_timetable_gone);
+    assert_true(firings_delete(&f, nullptr, true)->is_timetable_gone);
     expect_text(f.outcome.timetable->plan.definition.timezone, "UTC");
     assert_int_equal(fixture_count(&f).schedules, 0);
-    expect_code(firings_delete(&f, NULL, true), OUTCOME_NOT_FOUND);
+    expect_code(firings_delete(&f, nullptr, true), OUTCOME_NOT_FOUND);
     fixture_close(&f);
 }
 
@@ -348,11 +348,11 @@ static void a_timetable_has_the_marker_while_a_host_declares_it(void **state)
     (void)state;
     static const char *const steps[][3] = {
         {"h1", PLAIN, PLAIN},  {"h2", MARKED, MARKED}, {"h1", PLAIN, MARKED},  {"h3", MARKED, MARKED},
-        {"h2", PLAIN, MARKED}, {"h3", PLAIN, PLAIN},   {NULL, MARKED, MARKED}, {NULL, PLAIN, PLAIN},
+        {"h2", PLAIN, MARKED}, {"h3", PLAIN, PLAIN},   {nullptr, MARKED, MARKED}, {nullptr, PLAIN, PLAIN},
     };
     struct fixture f;
     firings_open(&f);
-    for (size_t i = 0; i < sizeof steps / sizeof steps[0]; i++) {
+    for (size_t i = 0; i < _Countof(steps); i++) {
         const struct command put = put_cron_command(&f, steps[i][0], steps[i][1]);
         const struct acquire_command acquire = {.schedule_id = slice_of("job"),
                                                 .holder = put.put_timetable.holder,
@@ -409,7 +409,7 @@ static void an_admin_decides_the_marker_of_an_enforced_timetable(void **state)
     struct fixture f;
     firings_open(&f);
     expect_in_force(&f, put_cron_command(&f, "h1", MARKED), MARKED);
-    struct command command = put_cron_command(&f, NULL, PLAIN);
+    struct command command = put_cron_command(&f, nullptr, PLAIN);
     command.put_timetable.declaration.keeps_existing = false;
     command.put_timetable.declaration.is_admin = command.put_timetable.declaration.definition.is_enforced = true;
     expect_in_force(&f, command, PLAIN);
@@ -454,5 +454,5 @@ int main(void)
         cmocka_unit_test(an_admin_decides_the_marker_of_an_enforced_timetable),
         cmocka_unit_test(times_are_described_by_their_interval_or_their_expression),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -115,5 +115,5 @@ int main(void)
         cmocka_unit_test(a_preview_uses_the_agreed_time_of_the_last_entry),
         cmocka_unit_test(the_estimate_does_not_overflow),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -54,7 +54,7 @@ static void restore(struct fixture *f)
 
 static void expect_refusal_until(struct fixture *f, enum outcome_code code, uint64_t end_ms)
 {
-    const struct outcome *outcome = fixture_try(f, NULL);
+    const struct outcome *outcome = fixture_try(f, nullptr);
     expect_code(outcome, code);
     assert_int_equal(outcome->freeze.expires_wall_ms, BASE_WALL_MS + (int64_t)end_ms);
     assert_int_equal(outcome->freeze.remaining_ms, outcome->freeze.expires_wall_ms - f->context.wall_ms);
@@ -67,7 +67,7 @@ static void an_outage_does_not_move_the_end_of_a_pause(void **state)
     pass_outage(f, HOUR_MS - 1);
     expect_refusal_until(f, OUTCOME_FROZEN, HOUR_MS);
     pass_outage(f, 1);
-    expect_code(fixture_try(f, NULL), OUTCOME_DONE);
+    expect_code(fixture_try(f, nullptr), OUTCOME_DONE);
 }
 
 static void an_outage_does_not_move_the_end_of_a_drain(void **state)
@@ -78,7 +78,7 @@ static void an_outage_does_not_move_the_end_of_a_drain(void **state)
     pass_outage(f, HOUR_MS - 1);
     expect_refusal_until(f, OUTCOME_DRAINED, HOUR_MS);
     pass_outage(f, 1);
-    expect_code(fixture_try(f, NULL), OUTCOME_DONE);
+    expect_code(fixture_try(f, nullptr), OUTCOME_DONE);
     assert_int_equal(fixture_count(f).drains, 1);
 }
 
@@ -89,7 +89,7 @@ static void a_clock_that_steps_back_does_not_prolong_a_pause(void **state)
     f->wall_ahead_ms -= (int64_t)(10 * MINUTE_MS);
     expect_refusal_until(f, OUTCOME_FROZEN, 50 * MINUTE_MS);
     f->now_ms += HOUR_MS;
-    expect_code(fixture_try(f, NULL), OUTCOME_DONE);
+    expect_code(fixture_try(f, nullptr), OUTCOME_DONE);
 }
 
 static void a_clock_that_is_ahead_for_a_while_does_not_shorten_a_pause(void **state)
@@ -275,5 +275,5 @@ int main(void)
         TEST(no_refusal_is_decided_without_the_entry_that_ends_a_pause),
         TEST(the_end_is_saved_hashed_and_checked_on_loading),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -66,7 +66,7 @@ static void apply(struct traffic *t, struct command command)
 
 static struct constraints draw_constraints(struct traffic *t)
 {
-    struct constraints constraints = {.group = slice_of(rarely(t) ? "group" : NULL)};
+    struct constraints constraints = {.group = slice_of(rarely(t) ? "group" : nullptr)};
     if (t->job == traffic_jobs[1] && rarely(t)) {
         constraints.after = slice_of("job\n");
     }
@@ -88,8 +88,8 @@ static struct declaration draw_declaration(struct traffic *t)
     declaration.keeps_existing = rarely(t);
     declaration.has_estimate = rarely(t);
     declaration.info.estimate_ms = declaration.has_estimate ? 1000 : 0;
-    declaration.info.description = slice_of(rarely(t) ? "described" : NULL);
-    declaration.info.source = slice_of(rarely(t) ? "a file" : NULL);
+    declaration.info.description = slice_of(rarely(t) ? "described" : nullptr);
+    declaration.info.source = slice_of(rarely(t) ? "a file" : nullptr);
     return declaration;
 }
 
@@ -107,7 +107,7 @@ static void withdraw(struct traffic *t)
     struct delete_timetable_command deletion = {slice_of(t->id), .is_admin = true};
     if (often(t)) {
         deletion = (struct delete_timetable_command){slice_of(t->id), slice_of(t->host),
-                                                     .agent = slice_of(often(t) ? "a" : NULL)};
+                                                     .agent = slice_of(often(t) ? "a" : nullptr)};
     }
     apply(t, (struct command){.kind = COMMAND_DELETE_TIMETABLE, .delete_timetable = deletion});
 }
@@ -133,11 +133,11 @@ static void draw_occurrence(struct traffic *t, struct acquire_command *acquire, 
     struct timetable_plan plan;
     struct firing_view views[4];
     size_t n = lock_table_firings(t->f.table, acquire->schedule_id, 4, views);
-    const struct firing_image *record = n > 0 && often(t) ? &views[traffic_below(t, (uint32_t)n)].record : NULL;
-    int64_t at_s = record != NULL ? record->planned_s : (now_s(t) / 60 + (rarely(t) ? 1 : 0)) * 60;
+    const struct firing_image *record = n > 0 && often(t) ? &views[traffic_below(t, (uint32_t)n)].record : nullptr;
+    int64_t at_s = record != nullptr ? record->planned_s : (now_s(t) / 60 + (rarely(t) ? 1 : 0)) * 60;
     instant_render(at_s, name);
     acquire->occurrence = slice_of(name);
-    if (record != NULL && record->trigger != 0) {
+    if (record != nullptr && record->trigger != 0) {
         acquire->occurrence = firing_name(record, name);
     } else if (lock_table_plan(t->f.table, acquire->schedule_id, &plan)) {
         firings_resolve(&plan.definition, at_s, &acquire->facts);
@@ -178,7 +178,7 @@ static void release_as(struct traffic *t, enum run_outcome outcome)
         return;
     }
     struct release_command release = {slice_of(t->id), runs[n - 1].token, .has_outcome = true, .outcome = outcome};
-    release.report.message = slice_of(often(t) ? "output" : NULL);
+    release.report.message = slice_of(often(t) ? "output" : nullptr);
     release.report.has_exit_code = often(t);
     if (outcome == RUN_ABANDONED && rarely(t)) {
         release.report.failure = FIRING_REASON_DECLINED + traffic_below(t, 3);
@@ -249,7 +249,7 @@ static void put_timetable(struct traffic *t)
     struct declaration declaration = draw_declaration(t);
     declaration.is_admin = true;
     declaration.definition.is_enforced = often(t);
-    struct command command = firings_put_command(&t->f, NULL, declaration);
+    struct command command = firings_put_command(&t->f, nullptr, declaration);
     command.put_timetable.schedule_id = job_or_member(t);
     apply(t, command);
 }
@@ -259,7 +259,7 @@ static void put_policy(struct traffic *t)
     struct policy policy = policy_default();
     policy.slots += traffic_below(t, 2);
     policy.expected_every_ms = traffic_below(t, 2) * MINUTE_MS;
-    policy.group = slice_of(rarely(t) ? "group" : NULL);
+    policy.group = slice_of(rarely(t) ? "group" : nullptr);
     apply(t, (struct command){.kind = COMMAND_PUT_SCHEDULE, .put_schedule = {job_or_member(t), policy}});
 }
 
@@ -316,13 +316,13 @@ static const struct action {
                {release, 6}, {run, 8},           {fail_to_start, 6}, {pass_time, 2}, {time_out, 3},
                {outage, 1},  {put_timetable, 1}, {put_policy, 1},    {freeze, 1},    {drain, 1},
                {trigger, 2}, {end_run, 1},       {resume, 1},        {forget, 1},    {purge, 1}};
-#define ACTIONS (uint32_t)(sizeof actions / sizeof actions[0])
+#define ACTIONS (uint32_t)_Countof(actions)
 
 void traffic_open(struct traffic *t, uint64_t seed)
 {
     *t = (struct traffic){.random = checksum_64(&seed, sizeof seed)};
     firings_open(&t->f);
-    lock_table_observe(t->f.table, NULL, NULL);
+    lock_table_observe(t->f.table, nullptr, nullptr);
     for (uint32_t i = 1; i < ACTIONS; i++) {
         t->omitted |= traffic_below(t, actions[i].weight + 1) == 0 ? 1u << i : 0;
     }

@@ -18,7 +18,7 @@
 
 static struct slice optional(const char *text)
 {
-    return text == NULL ? (struct slice){0} : slice_of(text);
+    return text == nullptr ? (struct slice){0} : slice_of(text);
 }
 
 static void equal_definitions_get_one_form(void **state)
@@ -29,30 +29,30 @@ static void equal_definitions_get_one_form(void **state)
         const char *normal_cron, *normal_zone;
         uint64_t normal_every_ms;
     } cases[] = {
-        {" 0  3\t* * *\n", NULL, 0, "0 3 * * *", "UTC", 0},
+        {" 0  3\t* * *\n", nullptr, 0, "0 3 * * *", "UTC", 0},
         {"0 3 * * *", "Etc/UTC", 0, "0 3 * * *", "UTC", 0},
         {"@daily", "Europe/Berlin", 0, "@daily", "Europe/Berlin", 0},
-        {"CRON_TZ=Asia/Tokyo  0 3 * * *", NULL, 0, "0 3 * * *", "Asia/Tokyo", 0},
+        {"CRON_TZ=Asia/Tokyo  0 3 * * *", nullptr, 0, "0 3 * * *", "Asia/Tokyo", 0},
         {"TZ=Asia/Tokyo 0 3 * * *", "UTC", 0, "0 3 * * *", "Asia/Tokyo", 0},
         {"TZ=Asia/Tokyo 0 3 * * *", "Asia/Tokyo", 0, "0 3 * * *", "Asia/Tokyo", 0},
-        {"@every 1m30s", "Europe/Berlin", 0, NULL, "UTC", 90000},
+        {"@every 1m30s", "Europe/Berlin", 0, nullptr, "UTC", 90000},
         {" @Manual ", "Europe/Berlin", 0, "@manual", "UTC", 0},
-        {"TZ=Asia/Tokyo @AT  2027-01-08T2:00:00", NULL, 0, "@at 2027-01-08 02:00", "Asia/Tokyo", 0},
-        {"DST=cron @at 1999-01-08 02:00:07", NULL, 0, "@at 1999-01-08 02:00:07", "UTC", 0},
-        {"TZ=Asia/Tokyo @EVERY 336h  From 2027-01-03T1:00:00", NULL, 0, "@every 2w from 2027-01-03 01:00", "Asia/Tokyo",
+        {"TZ=Asia/Tokyo @AT  2027-01-08T2:00:00", nullptr, 0, "@at 2027-01-08 02:00", "Asia/Tokyo", 0},
+        {"DST=cron @at 1999-01-08 02:00:07", nullptr, 0, "@at 1999-01-08 02:00:07", "UTC", 0},
+        {"TZ=Asia/Tokyo @EVERY 336h  From 2027-01-03T1:00:00", nullptr, 0, "@every 2w from 2027-01-03 01:00", "Asia/Tokyo",
          0},
-        {"@every 1h30min from 1970-01-01 00:00:07", NULL, 0, "@every 90m from 1970-01-01 00:00:07", "UTC", 0},
-        {"TZ=Asia/Tokyo DST=cron 0 3 * * *;@daily ;\n0 4 * * *", NULL, 0, "DST=cron 0 3 * * *; @daily; 0 4 * * *",
+        {"@every 1h30min from 1970-01-01 00:00:07", nullptr, 0, "@every 90m from 1970-01-01 00:00:07", "UTC", 0},
+        {"TZ=Asia/Tokyo DST=cron 0 3 * * *;@daily ;\n0 4 * * *", nullptr, 0, "DST=cron 0 3 * * *; @daily; 0 4 * * *",
          "Asia/Tokyo", 0},
-        {NULL, NULL, 5000, NULL, "UTC", 5000},
+        {nullptr, nullptr, 5000, nullptr, "UTC", 5000},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct cron_definition given = {optional(cases[i].cron), cases[i].every_ms, optional(cases[i].zone)};
         struct cron_normal normal;
         struct cron_problem problem;
         assert_true(cron_definition_normalize(*state, &given, NOW_S * 1000, &normal, &problem));
-        assert_int_equal(slice_is_present(normal.definition.cron), cases[i].normal_cron != NULL);
-        assert_string_equal(normal.cron, cases[i].normal_cron != NULL ? cases[i].normal_cron : "");
+        assert_int_equal(slice_is_present(normal.definition.cron), cases[i].normal_cron != nullptr);
+        assert_string_equal(normal.cron, cases[i].normal_cron != nullptr ? cases[i].normal_cron : "");
         assert_true(slice_equal(normal.definition.timezone, slice_of(cases[i].normal_zone)));
         assert_int_equal(normal.definition.every_ms, cases[i].normal_every_ms);
     }
@@ -68,7 +68,7 @@ static void at_fires_once_also_when_the_clocks_change(void **state)
         {"@at 2026-03-29 02:30", 1774746000}, /* skipped: at the change, 01:00 UTC */
         {"@at 2026-10-25 02:30", 1792888200}, /* repeated: the first time, 00:30 UTC */
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         const struct cron_definition given = {slice_of(cases[i].cron), 0, slice_of("Europe/Berlin")};
         struct timetable timetable;
         struct cron_problem problem;
@@ -95,36 +95,36 @@ static void a_refusal_names_the_field_and_the_cause(void **state)
         uint64_t every_ms;
         const char *field, *cause;
     } cases[] = {
-        {NULL, NULL, 0, "cron", "either cron or every_ms"},
-        {"* * * * *", NULL, 1000, "cron", "either cron or every_ms"},
-        {"61 * * * *", NULL, 0, "cron", "61"},
-        {"0 0 30 2 *", NULL, 0, "cron", "never"},
-        {"0 0 \xff * *", NULL, 0, "cron", "ASCII"},
-        {"@at", NULL, 0, "cron", "date and time"},
-        {"@at 2027-01-08", NULL, 0, "cron", "date and time"},
-        {"@at 2027-02-29 02:00", NULL, 0, "cron", "valid date"},
-        {"@at 2027-01-08 02:00Z", NULL, 0, "cron", "time zone"},
-        {"@at 2127-01-08 02:00", NULL, 0, "cron", "12 years"},
-        {"0 1 * * tue#2+7", NULL, 0, "cron", "at most 6 days"},
-        {"0 1 * * friL-", NULL, 0, "cron", "at most 6 days"},
-        {"0 1 * * tue+2", NULL, 0, "cron", "follows #1"},
-        {"@every 2w from 2027-01-03", NULL, 0, "cron", "date and time"},
-        {"@every 2w from 1969-12-31 01:00", NULL, 0, "cron", "1970"},
-        {"@every 2w since 2027-01-03 01:00", NULL, 0, "cron", "2w from"},
-        {"@every 2w from 2127-01-03 01:00", NULL, 0, "cron", "12 years"},
-        {"@every 2h from 9999-01-03 01:00", NULL, 0, "cron", "12 years"},
-        {"@every 53w from 2027-01-03 01:00", NULL, 0, "cron", "366d"},
-        {"@manual 5", NULL, 0, "cron", "none of"},
-        {too_long, NULL, 0, "cron", "at most"},
-        {"CRON_TZ=Asia/Tokyo", NULL, 0, "cron", ""},
-        {NULL, NULL, 1500, "every_ms", "whole seconds"},
+        {nullptr, nullptr, 0, "cron", "either cron or every_ms"},
+        {"* * * * *", nullptr, 1000, "cron", "either cron or every_ms"},
+        {"61 * * * *", nullptr, 0, "cron", "61"},
+        {"0 0 30 2 *", nullptr, 0, "cron", "never"},
+        {"0 0 \xff * *", nullptr, 0, "cron", "ASCII"},
+        {"@at", nullptr, 0, "cron", "date and time"},
+        {"@at 2027-01-08", nullptr, 0, "cron", "date and time"},
+        {"@at 2027-02-29 02:00", nullptr, 0, "cron", "valid date"},
+        {"@at 2027-01-08 02:00Z", nullptr, 0, "cron", "time zone"},
+        {"@at 2127-01-08 02:00", nullptr, 0, "cron", "12 years"},
+        {"0 1 * * tue#2+7", nullptr, 0, "cron", "at most 6 days"},
+        {"0 1 * * friL-", nullptr, 0, "cron", "at most 6 days"},
+        {"0 1 * * tue+2", nullptr, 0, "cron", "follows #1"},
+        {"@every 2w from 2027-01-03", nullptr, 0, "cron", "date and time"},
+        {"@every 2w from 1969-12-31 01:00", nullptr, 0, "cron", "1970"},
+        {"@every 2w since 2027-01-03 01:00", nullptr, 0, "cron", "2w from"},
+        {"@every 2w from 2127-01-03 01:00", nullptr, 0, "cron", "12 years"},
+        {"@every 2h from 9999-01-03 01:00", nullptr, 0, "cron", "12 years"},
+        {"@every 53w from 2027-01-03 01:00", nullptr, 0, "cron", "366d"},
+        {"@manual 5", nullptr, 0, "cron", "none of"},
+        {too_long, nullptr, 0, "cron", "at most"},
+        {"CRON_TZ=Asia/Tokyo", nullptr, 0, "cron", ""},
+        {nullptr, nullptr, 1500, "every_ms", "whole seconds"},
         {"@daily", "Mars/Olympus", 0, "timezone", "Mars/Olympus"},
-        {"TZ=Mars/Olympus @daily", NULL, 0, "timezone", "Mars/Olympus"},
-        {NULL, "Mars/Olympus", 1000, "timezone", "Mars/Olympus"},
+        {"TZ=Mars/Olympus @daily", nullptr, 0, "timezone", "Mars/Olympus"},
+        {nullptr, "Mars/Olympus", 1000, "timezone", "Mars/Olympus"},
         {"@daily", "", 0, "timezone", "name"},
         {"TZ=Asia/Tokyo @daily", "Europe/Berlin", 0, "timezone", "only one"},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct cron_definition given = {optional(cases[i].cron), cases[i].every_ms, optional(cases[i].zone)};
         struct cron_normal normal;
         struct cron_problem problem;
@@ -139,7 +139,7 @@ static int64_t offset_of(struct cron_cache *cache, const char *name, int64_t now
 {
     char why[CRON_WHY_BYTES];
     const struct zone *zone = cron_cache_zone(cache, slice_of(name), now_s, why, sizeof why);
-    return zone == NULL ? INT64_MIN : zone_offset(zone, now_s);
+    return zone == nullptr ? INT64_MIN : zone_offset(zone, now_s);
 }
 
 static void an_update_of_tzdata_is_picked_up(void **state)
@@ -224,5 +224,5 @@ int main(void)
                                         close_cache),
         cmocka_unit_test_setup_teardown(the_cache_is_bounded, open_cache, close_cache),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -64,7 +64,7 @@ static void every_kind_comes_back_as_it_was(void **state)
         {.kind = EVENT_GROUP, .is_gone = true, .of_group = {.name = mine, .slots = 8}},
         {.kind = EVENT_FREEZE, .freeze = {.scope = mine, .actor = mine, .reason = mine, .ttl_ms = 9}},
     };
-    const size_t n = sizeof events / sizeof events[0];
+    const size_t n = _Countof(events);
     for (size_t i = 0; i < n; i++) {
         struct event event = events[i];
         event.index = 5 + i;
@@ -232,7 +232,7 @@ static void events_about_firings_are_copied(void **state)
                                    got[2].mismatch.holder,
                                    got[2].mismatch.occurrence,
                                    got[3].run.report.message};
-    for (size_t i = 0; i < sizeof copies / sizeof copies[0]; i++) {
+    for (size_t i = 0; i < _Countof(copies); i++) {
         assert_slice(copies[i], "original");
     }
     assert_true(got[0].firing.view.record.ended_wall_ms == 5 && got[1].timetable.next_s == 6);
@@ -262,7 +262,7 @@ static void events_about_hosts_are_copied(void **state)
     const struct slice copies[] = {got[0].host.host,        got[0].host.job,         got[0].host.agent,
                                    got[1].drain.host,       got[1].drain.view.scope, got[1].drain.view.actor,
                                    got[1].drain.view.reason};
-    for (size_t i = 0; i < sizeof copies / sizeof copies[0]; i++) {
+    for (size_t i = 0; i < _Countof(copies); i++) {
         assert_slice(copies[i], "original");
     }
     assert_true(got[0].host.state == AGENT_DOWN && got[1].is_gone && !slice_is_present(got[1].drain.job));
@@ -281,5 +281,5 @@ int main(void)
         cmocka_unit_test(past_the_bound_of_bytes_the_oldest_are_dropped_earlier),
         cmocka_unit_test(what_a_snapshot_skips_is_gone),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

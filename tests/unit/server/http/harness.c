@@ -61,7 +61,7 @@ static void on_request(void *arg, struct exchange *exchange)
 {
     struct harness *harness = arg;
     harness->requests++;
-    if (harness->take != NULL) {
+    if (harness->take != nullptr) {
         harness->take(harness, exchange);
         return;
     }
@@ -129,13 +129,13 @@ void harness_open(struct harness *harness, const struct http_options *changes)
     harness->options = (struct http_options){.listen_host = "127.0.0.1",
                                              .request_timeout_ms = 20000,
                                              .connections = 1000,
-                                             .compat = getenv("HTTP_TEST_COMPAT") != NULL,
+                                             .compat = getenv("HTTP_TEST_COMPAT") != nullptr,
                                              .request = on_request,
                                              .body_too_large = on_body_too_large,
                                              .arg = harness};
     harness->options.loop = &harness->loop;
     harness->options.log = &harness->log;
-    if (changes != NULL) {
+    if (changes != nullptr) {
         harness->options.request_timeout_ms =
             changes->request_timeout_ms ? changes->request_timeout_ms : harness->options.request_timeout_ms;
         harness->options.connections = changes->connections ? changes->connections : harness->options.connections;
@@ -167,7 +167,7 @@ void harness_close(struct harness *harness)
         harness_begin_close(harness);
     }
     WAIT_FOR(harness, harness->closed);
-    uv_close((uv_handle_t *)&harness->tick, NULL);
+    uv_close((uv_handle_t *)&harness->tick, nullptr);
     assert_int_equal(uv_run(&harness->loop, UV_RUN_DEFAULT), 0);
     assert_int_equal(uv_loop_close(&harness->loop), 0);
     buffer_close(&harness->logged);
@@ -208,8 +208,8 @@ void harness_answer_parked(struct harness *harness, size_t i, const char *text)
 {
     struct exchange *exchange = harness->parked[i];
     assert_non_null(exchange);
-    harness->parked[i] = NULL;
-    exchange_answer(exchange, 200, NULL, 0, slice_of(text));
+    harness->parked[i] = nullptr;
+    exchange_answer(exchange, 200, nullptr, 0, slice_of(text));
 }
 
 /* ---- clients ---- */
@@ -305,13 +305,13 @@ static bool client_find(struct client *client, size_t i, struct answer *answer, 
     size_t left = client->received.len;
     for (*n = 0; left > 0; (*n)++) {
         const uint8_t *end = memmem(at, left, "\r\n\r\n", 4);
-        if (end == NULL) {
+        if (end == nullptr) {
             return found;
         }
         size_t head_len = (size_t)(end - at) + 4;
         const char *length = memmem(at, head_len, "Content-Length: ", 16);
         assert_non_null(length);
-        size_t body_len = strtoul(length + 16, NULL, 10);
+        size_t body_len = strtoul(length + 16, nullptr, 10);
         if (left - head_len < body_len) {
             return found;
         }
@@ -345,7 +345,7 @@ unsigned client_status(struct client *client, size_t i)
 {
     struct answer answer = client_answer(client, i);
     assert_memory_equal(answer.head.base, "HTTP/1.1 ", 9);
-    return (unsigned)strtoul((const char *)answer.head.base + 9, NULL, 10);
+    return (unsigned)strtoul((const char *)answer.head.base + 9, nullptr, 10);
 }
 
 struct slice client_body(struct client *client, size_t i)
@@ -358,5 +358,5 @@ bool client_has_header(struct client *client, size_t i, const char *line)
     struct slice head = client_answer(client, i).head;
     char whole[256];
     (void)snprintf(whole, sizeof whole, "\r\n%s\r\n", line);
-    return head.len > 0 && memmem(head.base, head.len, whole, strlen(whole)) != NULL;
+    return head.len > 0 && memmem(head.base, head.len, whole, strlen(whole)) != nullptr;
 }

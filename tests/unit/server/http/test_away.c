@@ -32,14 +32,14 @@ static void take(struct harness *of, struct exchange *exchange)
     if (waits || slice_equal(path, slice_of("/park"))) {
         of->parked[of->n_parked++] = exchange;
     } else {
-        exchange_answer(exchange, 200, NULL, 0, slice_of("at once"));
+        exchange_answer(exchange, 200, nullptr, 0, slice_of("at once"));
     }
 }
 
 static int setup(void **state)
 {
     (void)state;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     harness.take = take;
     return 0;
 }
@@ -61,7 +61,7 @@ static void restart(const struct http_options *options)
 /* A request loses its headers only when it is detached from libmicrohttpd. */
 static bool is_away(const struct exchange *exchange)
 {
-    return !slice_is_present(exchange_header(exchange, "Host", NULL));
+    return !slice_is_present(exchange_header(exchange, "Host", nullptr));
 }
 
 /* Whether the request has been detached or, in compatibility mode, has been considered for it and stayed. */
@@ -225,7 +225,7 @@ static void a_request_that_cannot_be_detached_gets_its_response(void **state)
         ("\r\n" WAIT),
         "POST /wait HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n\r\n",
     };
-    for (size_t i = 0; i < sizeof requests / sizeof requests[0]; i++) {
+    for (size_t i = 0; i < _Countof(requests); i++) {
         client_open(&clients[i], &harness);
         client_send(&clients[i], requests[i]);
     }
@@ -252,7 +252,7 @@ static void answer_largely(size_t i)
 {
     buffer_init(&large);
     memset(buffer_extend(&large, LARGE_BYTES), 'x', LARGE_BYTES);
-    exchange_answer(harness.parked[i], 200, NULL, 0, buffer_slice(&large));
+    exchange_answer(harness.parked[i], 200, nullptr, 0, buffer_slice(&large));
     buffer_close(&large); /* it was copied */
 }
 
@@ -504,5 +504,5 @@ int main(void)
         TEST(a_server_that_quiesces_ends_the_connection_behind_the_answer),
         TEST(a_server_that_closes_sends_what_is_taken_at_once),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -16,7 +16,7 @@ static struct client client;
 static int setup(void **state)
 {
     (void)state;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     client_open(&client, &harness);
     return 0;
 }
@@ -192,7 +192,7 @@ static void assert_refused(const char *head)
     if (one.received.len > 0) {
         assert_int_equal(client_answers(&one), 1);
         unsigned status = client_status(&one, 0);
-        assert_true(status / 100 == 4 || (status == 501 && strstr(head, "Transfer-Encoding") != NULL));
+        assert_true(status / 100 == 4 || (status == 501 && strstr(head, "Transfer-Encoding") != nullptr));
     }
     client_close(&one);
     assert_int_equal(harness.requests, 0);
@@ -242,5 +242,5 @@ int main(void)
         TEST(many_refused_uploads_at_once),
         TEST(invalid_or_conflicting_lengths_are_refused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

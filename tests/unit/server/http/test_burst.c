@@ -18,7 +18,7 @@ static bool has_begun_all(void)
     const struct connection *connection;
     TAILQ_FOREACH(connection, &harness.server->queues[CONNECTION_READING], entry)
     {
-        n += connection->exchange != NULL;
+        n += connection->exchange != nullptr;
     }
     return n == BURST + 1;
 }
@@ -112,7 +112,7 @@ static void a_deferred_request_can_be_answered_later(void **state)
 static void take_and_note_deferral(struct harness *of, struct exchange *exchange)
 {
     *(uint64_t *)of->take_arg = exchange_deferred_ms(exchange);
-    exchange_answer(exchange, 200, NULL, 0, slice_of("done"));
+    exchange_answer(exchange, 200, nullptr, 0, slice_of("done"));
 }
 
 static void the_owner_learns_how_long_a_request_was_deferred(void **state)
@@ -176,5 +176,5 @@ int main(void)
         TEST(a_server_that_closes_does_not_execute_them),
         cmocka_unit_test_setup(deferred_connections_that_are_reset_are_freed, begin_burst),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

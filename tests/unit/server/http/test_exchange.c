@@ -16,7 +16,7 @@ static void assert_exchange(const char *request, const char *text)
 {
     struct harness harness;
     struct client client;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     client_open(&client, &harness);
     client_send(&client, request);
     WAIT_FOR(&harness, client_answers(&client) == 1);
@@ -38,7 +38,7 @@ static void an_escaped_zero_byte_in_a_path_stays_or_is_rejected(void **state)
     (void)state;
     struct harness harness;
     struct client client;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     client_open(&client, &harness);
     client_send(&client, "GET /locks/a%00b HTTP/1.1\r\nHost: h\r\n\r\n");
     WAIT_FOR(&harness, client_answers(&client) == 1);
@@ -80,7 +80,7 @@ static void a_zero_byte_in_a_query_value_is_part_of_it(void **state)
     (void)state;
     struct harness harness;
     struct client client;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     client_open(&client, &harness);
     client_send(&client, "GET /q?token=5%006 HTTP/1.1\r\nHost: h\r\n\r\n");
     WAIT_FOR(&harness, client_answers(&client) == 1);
@@ -127,7 +127,7 @@ static void a_request_may_come_byte_by_byte(void **state)
     (void)state;
     struct harness harness;
     struct client client;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     client_open(&client, &harness);
     const char *request = "POST /x HTTP/1.1\r\nHost: h\r\nContent-Length: 3\r\n\r\nabc";
     for (const char *at = request; *at != 0; at++) {
@@ -145,7 +145,7 @@ static void a_client_that_expects_100_continue_gets_it(void **state)
     (void)state;
     struct harness harness;
     struct client client;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     client_open(&client, &harness);
     client_send(&client, "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 2\r\nExpect: 100-continue\r\n\r\n");
     const char go_on[] = "HTTP/1.1 100 Continue\r\n\r\n";
@@ -164,7 +164,7 @@ static void a_connection_carries_one_request_after_another(void **state)
     (void)state;
     struct harness harness;
     struct client client;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     client_open(&client, &harness);
     for (size_t i = 1; i <= 20; i++) {
         client_send(&client, "GET /again HTTP/1.1\r\nHost: h\r\n\r\n");
@@ -181,7 +181,7 @@ static void pipelined_requests_are_answered_in_order_though_some_are_parked(void
     (void)state;
     struct harness harness;
     struct client client;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     client_open(&client, &harness);
     client_send(&client, "GET /1 HTTP/1.1\r\nHost: h\r\n\r\nGET /park HTTP/1.1\r\nHost: h\r\n\r\n"
                          "POST /3 HTTP/1.1\r\nHost: h\r\nContent-Length: 1\r\n\r\nxGET /4 HTTP/1.1\r\nHost: h\r\n\r\n");
@@ -203,7 +203,7 @@ static void an_answer_to_head_has_no_body(void **state)
     (void)state;
     struct harness harness;
     struct client client;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     client_open(&client, &harness);
     client_send(&client, "HEAD / HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n");
     WAIT_FOR(&harness, client_ended(&client));
@@ -218,7 +218,7 @@ static void a_large_answer_arrives_whole_though_its_reader_is_slow(void **state)
     (void)state;
     struct harness harness;
     struct client client;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     client_open(&client, &harness);
     client_send(&client, "GET /large HTTP/1.1\r\nHost: h\r\n\r\n");
     WAIT_FOR(&harness, harness.requests == 1);
@@ -238,11 +238,11 @@ static void many_parked_at_once_are_all_answered(void **state)
 {
     (void)state;
     static const size_t counts[] = {127, 128, 129, 256, 300};
-    for (size_t c = 0; c < sizeof counts / sizeof counts[0]; c++) {
+    for (size_t c = 0; c < _Countof(counts); c++) {
         size_t n = counts[c];
         struct harness harness;
         static struct client clients[300];
-        harness_open(&harness, NULL);
+        harness_open(&harness, nullptr);
         for (size_t i = 0; i < n; i++) {
             client_open(&clients[i], &harness);
             client_send(&clients[i], "GET /park HTTP/1.1\r\nHost: h\r\n\r\n");
@@ -271,7 +271,7 @@ static void a_hang_up_of_a_parked_request_is_detected(void **state)
     (void)state;
     struct harness harness;
     struct client clients[4];
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     for (size_t i = 0; i < 4; i++) {
         client_open(&clients[i], &harness);
         client_send(&clients[i], "GET /park HTTP/1.1\r\nHost: h\r\n\r\n");
@@ -317,5 +317,5 @@ int main(void)
         cmocka_unit_test(many_parked_at_once_are_all_answered),
         cmocka_unit_test(a_hang_up_of_a_parked_request_is_detected),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

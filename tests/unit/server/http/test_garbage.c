@@ -19,7 +19,7 @@ static int setup(void **state)
 static int setup_patient(void **state)
 {
     (void)state;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     return 0;
 }
 
@@ -174,5 +174,5 @@ int main(void)
         cmocka_unit_test_setup_teardown(too_many_query_parameters_get_431, setup_patient, teardown),
         TEST(random_bytes_are_survived),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

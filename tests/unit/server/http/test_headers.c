@@ -9,7 +9,7 @@ static struct harness harness;
 static int setup(void **state)
 {
     (void)state;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     return 0;
 }
 
@@ -93,7 +93,7 @@ static void every_accepted_request_has_room_for_its_response(void **state)
         {CHUNKED, 0, "a:\r\n", "\r\n", 520},
         {CHUNKED, 0, "a:" TEXT TEXT TEXT TEXT TEXT TEXT TEXT TEXT TEXT TEXT "\r\n", "\r\n", 260},
     };
-    for (size_t i = 0; i < sizeof shapes / sizeof shapes[0]; i++) {
+    for (size_t i = 0; i < _Countof(shapes); i++) {
         size_t step = shapes[i].most / 128;
         for (size_t n = 0; n <= shapes[i].most; n += step) {
             bool is_asked = ask(&shapes[i], n, false);
@@ -150,5 +150,5 @@ int main(void)
         TEST(the_documented_header_size_is_accepted),
         TEST(what_leaves_no_room_for_the_answer_is_431),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -25,7 +25,7 @@ static void take(struct harness *of, struct exchange *exchange)
         of->parked[of->n_parked++] = exchange;
     } else {
         size_t len = slice_equal(path, slice_of("/large")) ? sizeof large : exchange_body(exchange).len;
-        exchange_answer(exchange, 200, NULL, 0, (struct slice){.base = large, .len = len});
+        exchange_answer(exchange, 200, nullptr, 0, (struct slice){.base = large, .len = len});
     }
 }
 
@@ -54,7 +54,7 @@ static struct exchange *ask(struct client *client, const char *request)
 
 static void answer(struct exchange *exchange, struct client *client, size_t n_answers)
 {
-    exchange_answer(exchange, 201, NULL, 0, slice_of("done"));
+    exchange_answer(exchange, 201, nullptr, 0, slice_of("done"));
     WAIT_FOR(&harness, client_answers(client) == n_answers);
     assert_int_equal(client_status(client, 0), 201);
 }
@@ -125,12 +125,12 @@ static void an_exchange_outlives_a_connection_that_is_reset(void **state)
     assert_true(slice_equal(exchange_method(exchange), slice_of("POST")));
     assert_true(slice_equal(exchange_path(exchange), slice_of("/soon")));
     assert_true(slice_equal(exchange_body(exchange), slice_of("body")));
-    assert_int_equal(slice_is_present(exchange_header(exchange, "Host", NULL)), is_compat);
-    assert_int_equal(exchange_query(exchange, &n_query) != NULL, is_compat);
+    assert_int_equal(slice_is_present(exchange_header(exchange, "Host", nullptr)), is_compat);
+    assert_int_equal(exchange_query(exchange, &n_query) != nullptr, is_compat);
     assert_int_equal(http_pending(harness.server), 1);
     /* Still counted, or requests could pile up without a bound. */
     assert_int_equal(http_connections(harness.server), 1);
-    exchange_answer(exchange, 201, NULL, 0, slice_of("to nobody"));
+    exchange_answer(exchange, 201, nullptr, 0, slice_of("to nobody"));
     WAIT_FOR(&harness, http_pending(harness.server) == 0 && http_connections(harness.server) == 0);
     finish(0);
 }
@@ -185,5 +185,5 @@ int main(void)
         cmocka_unit_test(a_request_beyond_the_hold_limit_is_suspended),
         cmocka_unit_test(a_client_that_half_closes_gets_its_response_and_eof),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -164,7 +164,7 @@ static void take_waiting(struct harness *of, struct exchange *exchange)
 {
     exchange_expect_wait(exchange);
     of->parked[of->n_parked++] = exchange;
-    of->take = NULL;
+    of->take = nullptr;
 }
 
 static void a_connection_is_detached_again_after_a_wait(void **state)
@@ -187,9 +187,9 @@ static void stream_closed(void *arg)
 
 static void take_streaming(struct harness *of, struct exchange *exchange)
 {
-    exchange_stream_begin(exchange, 200, NULL, 0, &(struct exchange_stream){.closed = stream_closed});
+    exchange_stream_begin(exchange, 200, nullptr, 0, &(struct exchange_stream){.closed = stream_closed});
     of->take_arg = exchange;
-    of->take = NULL;
+    of->take = nullptr;
 }
 
 /* A request on such a connection could be executed, but its response could not be sent. */
@@ -198,7 +198,7 @@ static void a_connection_that_a_stream_has_ended_takes_no_request(void **state)
     (void)state;
     harness.take = take_streaming;
     client_send(&last, "GET / HTTP/1.0\r\n\r\n");
-    WAIT_FOR(&harness, harness.take == NULL);
+    WAIT_FOR(&harness, harness.take == nullptr);
     harness_settle(&harness);
     assert_true(exchange_write(harness.take_arg, slice_of("all of it")));
     exchange_end(harness.take_arg);
@@ -238,5 +238,5 @@ int main(void)
         TEST(a_connection_that_a_stream_has_ended_takes_no_request),
         TEST(a_server_that_quiesces_answers_all_that_has_arrived),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

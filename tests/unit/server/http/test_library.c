@@ -17,7 +17,7 @@ static int deferred_fd;
 const char *MHD_get_version(void)
 {
     const char *(*real)(void) = (const char *(*)(void))dlsym(RTLD_NEXT, "MHD_get_version");
-    return version != NULL ? version : real();
+    return version != nullptr ? version : real();
 }
 
 enum MHD_Result MHD_add_connection(struct MHD_Daemon *daemon, MHD_socket client_socket, const struct sockaddr *addr,
@@ -27,13 +27,13 @@ enum MHD_Result MHD_add_connection(struct MHD_Daemon *daemon, MHD_socket client_
         deferred_fd = client_socket;
         return MHD_YES;
     }
-    __typeof__(MHD_add_connection) *real = (__typeof__(MHD_add_connection) *)dlsym(RTLD_NEXT, "MHD_add_connection");
+    typeof(MHD_add_connection) *real = (typeof(MHD_add_connection) *)dlsym(RTLD_NEXT, "MHD_add_connection");
     return real(daemon, client_socket, addr, addrlen);
 }
 
 static bool has_logged(const struct harness *harness, const char *text)
 {
-    return harness->logged.len > 0 && memmem(harness->logged.base, harness->logged.len, text, strlen(text)) != NULL;
+    return harness->logged.len > 0 && memmem(harness->logged.base, harness->logged.len, text, strlen(text)) != nullptr;
 }
 
 static void an_untested_version_selects_compatibility_mode(void **state)
@@ -44,11 +44,11 @@ static void an_untested_version_selects_compatibility_mode(void **state)
         bool is_tested;
     } cases[] = {{"0.9.9", false}, {"0.9.74", false}, {"0.9.75", true}, {"0.9.77", true}, {"1.0.2", true},
                  {"1.0.10", true}, {"1.0.11", false}, {"1.1.0", false}, {"2.0.0", false}, {"", false}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct harness harness;
         version = cases[i].version;
-        harness_open(&harness, NULL);
-        version = NULL;
+        harness_open(&harness, nullptr);
+        version = nullptr;
         assert_int_equal(harness_is_compat(&harness), !cases[i].is_tested || harness.options.compat);
         assert_int_equal(has_logged(&harness, "untested libmicrohttpd version"), !cases[i].is_tested);
         assert_int_equal(has_logged(&harness, "using documented calls only"), harness_is_compat(&harness));
@@ -58,7 +58,7 @@ static void an_untested_version_selects_compatibility_mode(void **state)
 
 static void connect_deferred(struct harness *harness, struct client *client)
 {
-    harness_open(harness, NULL);
+    harness_open(harness, nullptr);
     defers = true;
     deferred_fd = -1;
     client_open(client, harness);
@@ -103,5 +103,5 @@ int main(void)
         cmocka_unit_test(a_connection_that_is_announced_late_is_served),
         cmocka_unit_test(a_connection_that_is_never_announced_is_forgotten),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

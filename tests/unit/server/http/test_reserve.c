@@ -19,12 +19,12 @@ static void take(struct harness *of, struct exchange *exchange)
     struct slice path = exchange_path(exchange);
     if (!slice_equal(path, slice_of("/wait"))) {
         size_t len = slice_equal(path, slice_of("/large")) ? sizeof large : 0;
-        exchange_answer(exchange, 200, NULL, 0, (struct slice){.base = large, .len = len});
+        exchange_answer(exchange, 200, nullptr, 0, (struct slice){.base = large, .len = len});
     } else if (exchange_admit_long(exchange)) {
         exchange_expect_wait(exchange);
         of->parked[of->n_parked++] = exchange;
     } else {
-        exchange_answer(exchange, 503, NULL, 0, slice_of("full"));
+        exchange_answer(exchange, 503, nullptr, 0, slice_of("full"));
     }
 }
 
@@ -43,7 +43,7 @@ static int teardown(void **state)
 {
     (void)state;
     for (size_t i = 0; i < harness.n_parked; i++) {
-        if (harness.parked[i] != NULL) {
+        if (harness.parked[i] != nullptr) {
             harness_answer_parked(&harness, i, "ok");
         }
     }
@@ -257,5 +257,5 @@ int main(void)
         TEST(a_full_server_evicts_nobody_without_need),
         TEST(out_of_descriptors_it_evicts_too),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

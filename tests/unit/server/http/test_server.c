@@ -22,7 +22,7 @@ static enum error open_on(struct harness *harness, const char *host, uint16_t po
     struct http_options options = harness->options;
     options.listen_host = host;
     options.listen_port = port;
-    struct http_server *server = NULL;
+    struct http_server *server = nullptr;
     enum error error = http_open(&options, &server, text);
     if (error != ERROR_NONE) {
         assert_null(server);
@@ -34,7 +34,7 @@ static void a_failure_to_listen_is_explained(void **state)
 {
     (void)state;
     struct harness harness;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     struct error_text text;
     assert_int_equal(open_on(&harness, "127.0.0.1", http_port(harness.server), &text), ERROR_LOCKED);
     assert_non_null(strstr(text.text, "the port is in use"));
@@ -58,7 +58,7 @@ static void an_accepted_connection_has_keep_alive(void **state)
     (void)state;
     struct harness harness;
     struct client client;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     client_open(&client, &harness);
     client_send(&client, PARK);
     WAIT_FOR(&harness, harness.n_parked == 1);
@@ -108,7 +108,7 @@ static void it_listens_where_it_is_told(void **state)
         bool v6;
     } cases[] = {{"", true, true},           {"::", true, true},         {"0.0.0.0", true, false},
                  {"127.0.0.1", true, false}, {"localhost", true, false}, {"::1", false, true}};
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         if (!has_ipv6() && cases[i].host[0] == ':') {
             continue; /* the machine has no IPv6 */
         }
@@ -127,7 +127,7 @@ static void it_sleeps_when_there_is_nothing_to_do(void **state)
     struct harness harness;
     struct client parked;
     struct client idle;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     assert_int_equal(uv_timer_stop(&harness.tick), 0);
     client_open(&parked, &harness);
     client_open(&idle, &harness);
@@ -202,10 +202,10 @@ static void it_closes_with_connections_in_every_state(void **state)
                                          "GET /large HTTP/1.1\r\nHost: h\r\n\r\n",
                                          PARK,
                                          "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 999999\r\n\r\nab"};
-    enum { N = sizeof starts / sizeof starts[0] };
+    enum { N = _Countof(starts) };
     struct harness harness;
     struct client clients[N];
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     for (size_t i = 0; i < N; i++) {
         client_open(&clients[i], &harness);
         client_send(&clients[i], starts[i]);
@@ -224,7 +224,7 @@ static void it_closes_before_it_ever_ran(void **state)
 {
     (void)state;
     struct harness harness;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     harness_close(&harness);
 }
 
@@ -234,7 +234,7 @@ static void what_is_asked_while_it_closes_is_not_taken(void **state)
     (void)state;
     struct harness harness;
     struct client clients[2];
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     client_open(&clients[0], &harness);
     client_send(&clients[0], GET);
     WAIT_FOR(&harness, client_answers(&clients[0]) == 1);
@@ -286,9 +286,9 @@ static void bursts_are_spread_over_loop_iterations(void **state)
 {
     (void)state;
     static struct client clients[4 * LIMIT_HTTP_ACCEPTS];
-    const size_t n = sizeof clients / sizeof clients[0];
+    const size_t n = _Countof(clients);
     struct harness harness;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     for (size_t i = 0; i < n; i++) {
         client_open(&clients[i], &harness);
         client_send(&clients[i], PARK);
@@ -319,9 +319,9 @@ static void a_burst_on_open_connections_is_spread_too(void **state)
 {
     (void)state;
     static struct client clients[LIMIT_HTTP_ACCEPTS + 4 * LIMIT_HTTP_CALLS];
-    const size_t n = sizeof clients / sizeof clients[0];
+    const size_t n = _Countof(clients);
     struct harness harness;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     for (size_t i = 0; i < n; i++) {
         client_open(&clients[i], &harness);
     }
@@ -363,10 +363,10 @@ static void only_a_storm_is_accepted_at_intervals(void **state)
 {
     (void)state;
     static struct client clients[2 * LIMIT_HTTP_ACCEPTS];
-    const size_t n = sizeof clients / sizeof clients[0];
+    const size_t n = _Countof(clients);
     const size_t storm = LIMIT_HTTP_ACCEPTS - 1;
     struct harness harness;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     for (size_t i = 0; i < LIMIT_HTTP_ACCEPTS; i += 8) {
         assert_false(pauses_after(&harness, &clients[i], 8));
     }
@@ -383,7 +383,7 @@ static size_t count_logged(const struct harness *harness, const char *text)
     size_t n = 0;
     const uint8_t *at = harness->logged.base;
     const uint8_t *end = at + harness->logged.len;
-    while (at != NULL && (at = memmem(at, (size_t)(end - at), text, strlen(text))) != NULL) {
+    while (at != nullptr && (at = memmem(at, (size_t)(end - at), text, strlen(text))) != nullptr) {
         at++;
         n++;
     }
@@ -404,7 +404,7 @@ static void out_of_descriptors_it_neither_spins_nor_stops(void **state)
     (void)state;
     struct harness harness;
     struct client client;
-    harness_open(&harness, NULL);
+    harness_open(&harness, nullptr);
     client_open(&client, &harness);
     client_send(&client, GET);
     struct rlimit before;
@@ -445,5 +445,5 @@ int main(void)
         cmocka_unit_test(a_burst_on_open_connections_is_spread_too),
         cmocka_unit_test(out_of_descriptors_it_neither_spins_nor_stops),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -41,7 +41,7 @@ static void on_closed(void *arg)
     /* The exchange is still valid during this callback. */
     assert_false(exchange_write(source->exchange, slice_of("too late")));
     exchange_end(source->exchange);
-    source->exchange = NULL;
+    source->exchange = nullptr;
 }
 
 static struct source *begin(struct exchange *exchange)
@@ -66,7 +66,7 @@ static void take(struct harness *of, struct exchange *exchange)
     if (is_stream(exchange)) {
         (void)begin(exchange);
     } else {
-        exchange_answer(exchange, 200, NULL, 0, slice_of("ok"));
+        exchange_answer(exchange, 200, nullptr, 0, slice_of("ok"));
     }
 }
 
@@ -116,13 +116,13 @@ static struct body body_of(struct client *client)
     buffer_init(&body.bytes);
     const char *from = (const char *)client->received.base;
     const char *to = from + client->received.len;
-    const char *at = from == NULL ? NULL : memmem(from, client->received.len, "\r\n\r\n", 4);
-    if (at == NULL) {
+    const char *at = from == nullptr ? nullptr : memmem(from, client->received.len, "\r\n\r\n", 4);
+    if (at == nullptr) {
         return body;
     }
     at += 4;
     body.head = (struct slice){.base = client->received.base, .len = (size_t)(at - from)};
-    while (!body.ended && memmem(at, (size_t)(to - at), "\r\n", 2) != NULL) {
+    while (!body.ended && memmem(at, (size_t)(to - at), "\r\n", 2) != nullptr) {
         char *line_end;
         size_t len = strtoul(at, &line_end, 16);
         assert_memory_equal(line_end, "\r\n", 2);
@@ -173,7 +173,7 @@ static bool head_has(struct client *client, const char *line)
 {
     struct body body = body_of(client);
     buffer_close(&body.bytes);
-    return memmem(body.head.base, body.head.len, line, strlen(line)) != NULL;
+    return memmem(body.head.base, body.head.len, line, strlen(line)) != nullptr;
 }
 
 /* Drops the finished response from the client's receive buffer. */
@@ -305,11 +305,11 @@ static void on_gone(void *arg)
 static void a_parked_and_watched_exchange_may_become_a_stream(void **state)
 {
     (void)state;
-    harness.take = NULL;
+    harness.take = nullptr;
     client_open(&clients[0], &harness);
     client_send(&clients[0], "GET /park HTTP/1.1\r\nHost: h\r\n\r\n");
     WAIT_FOR(&harness, harness.n_parked == 1);
-    exchange_watch(harness.parked[0], on_gone, NULL);
+    exchange_watch(harness.parked[0], on_gone, nullptr);
     harness_settle(&harness);
     struct source *source = begin(harness.parked[0]);
     assert_true(exchange_write(source->exchange, slice_of("at last")));
@@ -403,7 +403,7 @@ static void go_behind_bytes(struct client *client)
 }
 
 static void (*const ways[])(struct client *client) = {client_close, client_reset, go_by_half_close, go_behind_bytes};
-enum { N_WAYS = sizeof ways / sizeof ways[0] };
+enum { N_WAYS = _Countof(ways) };
 
 static void a_disconnect_is_detected_on_an_idle_stream(void **state)
 {
@@ -719,7 +719,7 @@ static void it_closes_with_streams_in_every_state(void **state)
         assert_true(exchange_write(sources[UNREAD].exchange, piece));
         harness_turn(&harness);
     }
-    harness.take = NULL;
+    harness.take = nullptr;
     client_open(&clients[FRESH], &harness);
     client_send(&clients[FRESH], "GET /park HTTP/1.1\r\nHost: h\r\n\r\n");
     WAIT_FOR(&harness, harness.n_parked == 1);
@@ -755,7 +755,7 @@ static void take_and_close_the_server(struct harness *of, struct exchange *excha
     (void)of;
     const struct exchange_stream stream = {.room = on_room, .closed = close_the_server, .arg = &sources[0]};
     sources[0].exchange = exchange;
-    exchange_stream_begin(exchange, 200, NULL, 0, &stream);
+    exchange_stream_begin(exchange, 200, nullptr, 0, &stream);
     exchange_end(exchange);
 }
 
@@ -791,7 +791,7 @@ static void streams_stay_complete_while_half_the_clients_disconnect(void **state
             if (n == 10 && i % 2 == 0) {
                 client_close(&clients[i]);
             }
-            if (sources[i].exchange != NULL) {
+            if (sources[i].exchange != nullptr) {
                 (void)exchange_write(sources[i].exchange, slice_of(event));
             }
         }
@@ -867,5 +867,5 @@ int main(void)
         TEST(streams_stay_complete_while_half_the_clients_disconnect),
         TEST(a_later_stream_with_the_same_descriptor_is_not_confused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -78,7 +78,7 @@ static void drip_feeding_is_closed(void **state)
     (void)state;
     static const char *const starts[] = {"GET /", "GET / HTTP/1.1\r\nHost: h\r\nX-Slow: ",
                                          "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 60000\r\n\r\n"};
-    for (size_t i = 0; i < sizeof starts / sizeof starts[0]; i++) {
+    for (size_t i = 0; i < _Countof(starts); i++) {
         struct client client;
         client_open(&client, &harness);
         assert_drip_is_closed(&client, starts[i]);
@@ -122,7 +122,7 @@ static void half_a_request_on_a_kept_connection_is_closed(void **state)
     (void)state;
     static const char *const starts[] = {"G", "GET / HTTP/1.1\r\n",
                                          "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 9\r\n\r\nab"};
-    for (size_t i = 0; i < sizeof starts / sizeof starts[0]; i++) {
+    for (size_t i = 0; i < _Countof(starts); i++) {
         struct client client;
         client_open(&client, &harness);
         client_send(&client, GET);
@@ -144,7 +144,7 @@ static void half_a_request_behind_a_whole_one_is_closed(void **state)
         POST("2", "abGET"),
         "POST / HTTP/1.1\r\nHost: h\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n0\r\n\r\nGET",
     };
-    for (size_t i = 0; i < sizeof starts / sizeof starts[0]; i++) {
+    for (size_t i = 0; i < _Countof(starts); i++) {
         struct client client;
         client_open(&client, &harness);
         client_send(&client, starts[i]);
@@ -169,7 +169,7 @@ static void an_idle_connection_stays_after_requests_of_every_shape(void **state)
         (POST("5", "abcde") GET),
         "GET http://h/%20%41 HTTP/1.1\r\nHost: h\r\n\r\n",
     };
-    for (size_t i = 0; i < sizeof requests / sizeof requests[0]; i++) {
+    for (size_t i = 0; i < _Countof(requests); i++) {
         struct client client;
         client_open(&client, &harness);
         size_t before = harness.requests;
@@ -222,5 +222,5 @@ int main(void)
         TEST(drip_feeding_a_kept_connection_is_closed),
         TEST(a_refused_upload_that_stalls_is_let_go),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -39,8 +39,8 @@ static int teardown(void **state)
 
 static void answer(struct watcher *watcher)
 {
-    exchange_answer(watcher->exchange, 200, NULL, 0, slice_of("ok"));
-    watcher->exchange = NULL;
+    exchange_answer(watcher->exchange, 200, nullptr, 0, slice_of("ok"));
+    watcher->exchange = nullptr;
 }
 
 static void on_gone(void *arg)
@@ -115,7 +115,7 @@ static void go_by_reset_behind_bytes(struct client *client)
 static void (*const ways[])(struct client *client) = {go_by_close, go_by_reset, go_by_half_close, go_behind_bytes,
                                                       go_by_reset_behind_bytes};
 /* The first three ways send no partial request. */
-enum { N_WAYS = sizeof ways / sizeof ways[0], N_SILENT_WAYS = 3 };
+enum { N_WAYS = _Countof(ways), N_SILENT_WAYS = 3 };
 
 static void tidy(void (*way)(struct client *client), struct client *client)
 {
@@ -181,7 +181,7 @@ static void a_pipelined_request_is_not_a_hang_up(void **state)
     client_send(&clients[0], GET "POST / HTTP/1.1\r\nHost: h\r\nContent-Length: 2\r\n\r\nab");
     harness_settle(&harness); /* the pipelined input must not keep waking the loop */
     assert_int_equal(count_told(), 0);
-    harness.take = NULL;
+    harness.take = nullptr;
     answer(&watchers[0]);
     WAIT_FOR(&harness, client_answers(&clients[0]) == 3);
     assert_int_equal(count_told(), 0);
@@ -333,5 +333,5 @@ int main(void)
         TEST(many_hang_ups_are_reported_over_several_iterations),
         TEST(a_later_connection_with_the_same_descriptor_is_not_confused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

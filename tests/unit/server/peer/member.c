@@ -16,13 +16,13 @@ static void member_obey(struct member *member, struct peer *peer, int what)
     if (what == DO_REMOVE_PEER) {
         for (unsigned i = 0; i <= MEMBERS_MAX; i++) {
             if (member->peers[i] == peer) {
-                member->peers[i] = NULL;
+                member->peers[i] = nullptr;
             }
         }
         peer_remove(peer);
     } else if (what == DO_CLOSE_SET) {
         peer_set_close(member->set);
-        member->set = NULL;
+        member->set = nullptr;
     }
 }
 
@@ -88,7 +88,7 @@ static void on_note(void *arg, struct slice about, const char *sentence)
     struct member *member = arg;
     buffer_printf(&member->notes, "[%.*s] %s\n", SLICE_PRINT(about), sentence);
     member->n_notes++;
-    member_obey(member, NULL, member->on_note);
+    member_obey(member, nullptr, member->on_note);
 }
 
 static enum peer_stranger on_stranger(void *arg, const struct frame_hello *hello)
@@ -155,11 +155,11 @@ void member_open(struct member *member, const struct member_options *options)
     struct peer_set_options peer_options = {
         .loop = &options->world->loop,
         .network = &options->world->network,
-        .name = options->name != NULL ? options->name : name,
+        .name = options->name != nullptr ? options->name : name,
         .listen_host = "localhost",
         .listen_port = (uint16_t)(7000 + options->number),
         .http_address = http_address,
-        .raft_address = options->introduces ? raft_address : NULL,
+        .raft_address = options->introduces ? raft_address : nullptr,
         .cluster_key = slice_of(options->key),
         .cluster_key_also = slice_of(options->key_also),
         .stall_ms = 600,
@@ -167,7 +167,7 @@ void member_open(struct member *member, const struct member_options *options)
         .arg = member,
     };
     incarnation_of(options->number, peer_options.incarnation);
-    if (options->incarnation != NULL) {
+    if (options->incarnation != nullptr) {
         memcpy(peer_options.incarnation, options->incarnation, 16);
     }
     memset(peer_options.run_id, 0x10 * (int)options->number + options->run, 16);
@@ -200,9 +200,9 @@ void member_open_half(struct member *member, const struct member_options *option
 
 void member_close(struct member *member)
 {
-    if (member->set != NULL) {
+    if (member->set != nullptr) {
         peer_set_close(member->set);
-        member->set = NULL;
+        member->set = nullptr;
     }
     buffer_close(&member->events);
     buffer_close(&member->notes);
@@ -283,7 +283,7 @@ void expect_events(struct member *member, const char *events)
 void expect_note(struct member *member, const char *part)
 {
     buffer_append(&member->notes, "", 1);
-    if (part[0] == 0 ? member->notes.len > 1 : strstr((const char *)member->notes.base, part) == NULL) {
+    if (part[0] == 0 ? member->notes.len > 1 : strstr((const char *)member->notes.base, part) == nullptr) {
         fail_msg("notes: \"%s\", expected: \"%s\"", (const char *)member->notes.base, part);
     }
     buffer_clear(&member->notes);

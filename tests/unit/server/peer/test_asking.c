@@ -44,8 +44,8 @@ static void empty_open(struct world *world, struct member members[2], const char
         const struct member_options options = {.world = world, .number = i, .key = key};
         member_open(&members[i - 1], &options);
     }
-    members[0].peers[2] = peer_add(members[0].set, "n2", "h2", 7002, NULL, NULL);
-    members[1].peers[1] = peer_add(members[1].set, "n1", "h1", 7001, NULL, NULL);
+    members[0].peers[2] = peer_add(members[0].set, "n2", "h2", 7002, nullptr, nullptr);
+    members[1].peers[1] = peer_add(members[1].set, "n1", "h1", 7001, nullptr, nullptr);
     world_run(world);
     assert_int_equal(world->n_dials, 0); /* no node dials before it has a query to send */
 }
@@ -69,7 +69,7 @@ static void ask_and_answer(const char *key)
 static void test_question_is_answered_on_its_own_connection(void **state)
 {
     (void)state;
-    ask_and_answer(NULL);
+    ask_and_answer(nullptr);
     ask_and_answer(TEST_KEY);
 }
 
@@ -95,7 +95,7 @@ static void test_unanswered_question_is_repeated(void **state)
     (void)state;
     struct world world;
     struct member members[2];
-    empty_open(&world, members, NULL);
+    empty_open(&world, members, nullptr);
     member_ask(&members[0], 2);
     world_run(&world);
     expect_events(&members[1], "n1 asks\n");
@@ -112,7 +112,7 @@ static void test_incarnations_are_not_compared_in_a_question(void **state)
     struct world world;
     struct member members[2];
     uint8_t wrong[16];
-    empty_open(&world, members, NULL);
+    empty_open(&world, members, nullptr);
     incarnation_of(9, wrong);
     /* n2 remembers the incarnation that n1 had before it lost its disk. */
     peer_set_incarnation(members[1].peers[1], wrong);
@@ -157,7 +157,7 @@ static void test_a_member_that_has_joined_still_answers(void **state)
     (void)state;
     struct world world;
     struct member members[2];
-    empty_open(&world, members, NULL);
+    empty_open(&world, members, nullptr);
     member_answer_with(&members[1], FOUNDING_LIST);
     member_ask(&members[0], 2);
     world_run(&world);
@@ -197,7 +197,7 @@ static void test_asking_goes_on_until_somebody_listens(void **state)
 static void stranger_open(struct world *world, struct member members[2], struct raw *raw)
 {
     struct frame hello = hello_frame(2, 1);
-    empty_open(world, members, NULL);
+    empty_open(world, members, nullptr);
     member_answer_with(&members[0], FOUNDING_EMPTY);
     hello.hello.founding = true;
     raw_dial(raw, world, 7001);
@@ -325,5 +325,5 @@ int main(void)
         cmocka_unit_test(test_answer_that_never_comes_is_not_waited_for),
         cmocka_unit_test(test_answer_in_anothers_name_is_refused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

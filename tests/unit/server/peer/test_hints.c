@@ -146,5 +146,5 @@ int main(void)
         cmocka_unit_test(test_a_refusal_at_a_hint_is_not_reported),
         cmocka_unit_test(test_a_redial_goes_to_the_name),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

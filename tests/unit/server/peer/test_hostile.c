@@ -39,7 +39,7 @@ static void attack_open_with(struct attack *attack, const char *key, bool joined
 
 static void attack_open(struct attack *attack)
 {
-    attack_open_with(attack, NULL, true);
+    attack_open_with(attack, nullptr, true);
 }
 
 static void attack_close(struct attack *attack)
@@ -74,7 +74,7 @@ static void test_garbage_is_refused_by_its_first_bytes(void **state)
     (void)state;
     static const char garbage[][9] = {"GET / HT", "SSH-2.0-", "\x16\x03\x01\x02\x00\x01\x00\x01",
                                       "\xff\xff\xff\xff\xff\xff\xff\xff", "\x00\x00\x00\x00\x00\x00\x00\x00"};
-    for (size_t i = 0; i < sizeof garbage / sizeof garbage[0]; i++) {
+    for (size_t i = 0; i < _Countof(garbage); i++) {
         struct attack attack;
         attack_open(&attack);
         attack_send(&attack, garbage[i], 8);
@@ -277,7 +277,7 @@ static void test_hello_that_does_not_fit_is_refused_and_the_note_says_why(void *
         {"it has a cluster key and this node has none", spoil_key},
         {"same name as this node", spoil_run_id},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct attack attack;
         struct frame hello = hello_frame(2, 1);
         attack_open(&attack);
@@ -293,7 +293,7 @@ static void test_nobody_is_let_in_before_the_cluster_is_known(void **state)
     (void)state;
     struct attack attack;
     struct frame hello = hello_frame(2, 1);
-    attack_open_with(&attack, NULL, false);
+    attack_open_with(&attack, nullptr, false);
     attack_send_frame(&attack, &hello);
     expect_refused(&attack, ""); /* no note, because this is normal during bootstrap */
     attack_close(&attack);
@@ -626,10 +626,10 @@ static void test_dialled_peer_must_be_the_expected_member(void **state)
         {"its response is for a different request", spoil_founding},
         {"", spoil_nothing},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct trap trap;
         struct frame hello = hello_frame(2, 1);
-        trap_open(&trap, NULL);
+        trap_open(&trap, nullptr);
         assert_true(trap.raw.received.len > 0); /* n1's hello */
         cases[i].spoil(&hello.hello);
         raw_send_frame(&trap.raw, &hello);
@@ -648,7 +648,7 @@ static void test_nothing_may_come_back_on_a_dialled_stream(void **state)
     struct trap trap;
     struct frame hello = hello_frame(2, 1);
     struct frame vote = vote_frame(1);
-    trap_open(&trap, NULL);
+    trap_open(&trap, nullptr);
     raw_send_frame(&trap.raw, &hello);
     raw_send_frame(&trap.raw, &vote);
     world_run(&trap.world);
@@ -663,7 +663,7 @@ static void test_silence_where_we_dial_is_closed_and_dialled_again(void **state)
 {
     (void)state;
     struct trap trap;
-    trap_open(&trap, NULL);
+    trap_open(&trap, nullptr);
     world_advance(&trap.world, LIMIT_PEER_HANDSHAKE_MS + 1);
     assert_true(trap.raw.closed);
     expect_events(&trap.member, "n2 outbound down\n");
@@ -679,7 +679,7 @@ static void test_our_own_hello_is_no_answer(void **state)
     (void)state;
     for (int keyed = 0; keyed < 2; keyed++) {
         struct trap trap;
-        trap_open(&trap, keyed ? TEST_KEY : NULL);
+        trap_open(&trap, keyed ? TEST_KEY : nullptr);
         raw_send(&trap.raw, trap.raw.received.base, trap.raw.received.len);
         world_run(&trap.world);
         assert_true(trap.raw.closed);
@@ -718,5 +718,5 @@ int main(void)
         cmocka_unit_test(test_silence_where_we_dial_is_closed_and_dialled_again),
         cmocka_unit_test(test_our_own_hello_is_no_answer),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

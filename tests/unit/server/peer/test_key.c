@@ -35,9 +35,9 @@ static void relay_open(struct relay *relay, const char *key, const char *other_k
     member_join(&relay->members[0]);
     member_join(&relay->members[1]);
     incarnation_of(1, incarnation);
-    relay->members[1].peers[1] = peer_add(relay->members[1].set, "n1", "nowhere", 1, incarnation, NULL);
+    relay->members[1].peers[1] = peer_add(relay->members[1].set, "n1", "nowhere", 1, incarnation, nullptr);
     incarnation_of(2, incarnation);
-    relay->members[0].peers[2] = peer_add(relay->members[0].set, "n2", "relay", RELAY_PORT, incarnation, NULL);
+    relay->members[0].peers[2] = peer_add(relay->members[0].set, "n2", "relay", RELAY_PORT, incarnation, nullptr);
     raw_dial(&relay->acceptor, &relay->world, 7002);
     world_run(&relay->world);
     assert_true(relay->dialler.opened && relay->acceptor.opened);
@@ -240,7 +240,7 @@ static void alter_hello(struct buffer *bytes, void (*alter)(struct frame_hello *
     size_t hello_bytes = framing_bytes(bytes->base, false);
     arena_init(&arena, 0);
     buffer_init(&altered);
-    assert_int_equal(frame_decode(FRAME_HELLO, framing_body(bytes->base, false), &arena, &frame, NULL), ERROR_NONE);
+    assert_int_equal(frame_decode(FRAME_HELLO, framing_body(bytes->base, false), &arena, &frame, nullptr), ERROR_NONE);
     alter(&frame.hello);
     framing_append(&frame, false, &altered);
     framing_seal_next(altered.base, &seal);
@@ -260,7 +260,7 @@ static void test_hello_altered_in_any_part_lets_nobody_in(void **state)
         {"protocol", alter_protocol}, {"number", alter_number},
         {"founding", alter_founding}, {"state", alter_state},
     };
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+    for (size_t i = 0; i < _Countof(parts); i++) {
         for (int acceptors = 0; acceptors < 2; acceptors++) {
             struct relay relay;
             relay_open(&relay, TEST_KEY, TEST_KEY);
@@ -424,7 +424,7 @@ static void different_keys(const char *first, const char *second, const char *fi
     expect_events(&relay.members[0], "n2 outbound down\n");
     expect_events(&relay.members[1], "");
     expect_note(&relay.members[0], first_note);
-    if (second_note != NULL) {
+    if (second_note != nullptr) {
         expect_note(&relay.members[1], second_note);
     }
     relay_close(&relay);
@@ -433,9 +433,9 @@ static void different_keys(const char *first, const char *second, const char *fi
 static void test_key_against_no_key_is_refused_and_both_say_so(void **state)
 {
     (void)state;
-    different_keys(TEST_KEY, NULL, "it has no cluster key and this node has one",
+    different_keys(TEST_KEY, nullptr, "it has no cluster key and this node has one",
                    "it has a cluster key and this node has none");
-    different_keys(NULL, TEST_KEY, "it has a cluster key and this node has none",
+    different_keys(nullptr, TEST_KEY, "it has a cluster key and this node has none",
                    "it has no cluster key and this node has one");
 }
 
@@ -443,8 +443,8 @@ static void test_wrong_key_is_refused(void **state)
 {
     (void)state;
     different_keys(TEST_KEY, "another key that has 32 bytes ...", "authentication failed: it has another cluster key",
-                   NULL);
-    different_keys(TEST_KEY, TEST_KEY "and more", "authentication failed: it has another cluster key", NULL);
+                   nullptr);
+    different_keys(TEST_KEY, TEST_KEY "and more", "authentication failed: it has another cluster key", nullptr);
 }
 
 /* Key rotation takes three passes over the members: also accept the new key; use the new key and still accept the old
@@ -455,7 +455,7 @@ static void test_keys_change_one_member_after_the_other(void **state)
     static const char next[] = "fedcba9876543210fedcba9876543210";
     static const struct {
         const char *key, *also;
-    } rounds[] = {{TEST_KEY, NULL}, {TEST_KEY, next}, {next, TEST_KEY}, {next, NULL}};
+    } rounds[] = {{TEST_KEY, nullptr}, {TEST_KEY, next}, {next, TEST_KEY}, {next, nullptr}};
     for (size_t i = 0; i < 4; i++) {
         for (size_t j = i > 0 ? i - 1 : 0; j < 4 && j <= i + 1; j++) {
             struct world world;
@@ -503,7 +503,7 @@ static void test_key_of_less_than_32_bytes_is_no_key(void **state)
     (void)state;
     struct world world;
     struct error_text text;
-    struct peer_set *set = NULL;
+    struct peer_set *set = nullptr;
     world_open(&world);
     struct peer_set_options options = {.loop = &world.loop,
                                        .network = &world.network,
@@ -540,5 +540,5 @@ int main(void)
         cmocka_unit_test(test_each_direction_has_a_key_of_its_own),
         cmocka_unit_test(test_key_of_less_than_32_bytes_is_no_key),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

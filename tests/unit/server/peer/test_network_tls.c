@@ -84,7 +84,7 @@ static void side_closed(void *arg, enum connection_end end)
     struct side *side = arg;
     assert_int_equal(end, CONNECTION_END_OF_FILE);
     side->is_closed = true;
-    side->connection = NULL;
+    side->connection = nullptr;
 }
 
 static const struct connection_handlers handlers = {side_opened, side_received, side_drained, side_closed};
@@ -106,7 +106,7 @@ static struct slice pem_read(const char *path, struct buffer *pem)
 {
     struct error_text text;
     buffer_init(pem);
-    assert_int_equal(file_read(path, (size_t)LIMIT_PEM_FILE_BYTES, pem, NULL, &text), ERROR_NONE);
+    assert_int_equal(file_read(path, (size_t)LIMIT_PEM_FILE_BYTES, pem, nullptr, &text), ERROR_NONE);
     return buffer_slice(pem);
 }
 
@@ -185,7 +185,7 @@ static void pair_close(struct pair *pair)
     struct side *sides[] = {&pair->dialler, &pair->acceptor};
     pair->acceptor.network.listener_close(pair->listener);
     for (int i = 0; i < 2; i++) {
-        if (sides[i]->connection != NULL) {
+        if (sides[i]->connection != nullptr) {
             sides[i]->network.close(sides[i]->connection);
         }
         network_tls_close(sides[i]->tls);
@@ -236,7 +236,7 @@ static void every_byte_arrives(void **state)
     assert_true(pair.dialler.was_drained);
     assert_int_equal(network->unsent(pair.dialler.connection), 0);
     network->close(pair.dialler.connection);
-    pair.dialler.connection = NULL;
+    pair.dialler.connection = nullptr;
     uv_world_wait(&pair.world, acceptor_is_closed, &pair);
     pair_close(&pair);
     free(bytes);

@@ -38,7 +38,7 @@ static void end_opened(void *arg)
     end->opened = true;
     if (end->close_on_opened) {
         end->world->network.close(end->connection);
-        end->connection = NULL;
+        end->connection = nullptr;
     }
 }
 
@@ -52,7 +52,7 @@ static void end_received(void *arg, const uint8_t *bytes, size_t len)
     end->n_received += len;
     if (end->close_on_received) {
         end->world->network.close(end->connection);
-        end->connection = NULL;
+        end->connection = nullptr;
     }
 }
 
@@ -67,7 +67,7 @@ static void end_closed(void *arg, enum connection_end how)
     assert_false(end->closed);
     end->closed = true;
     end->how = how;
-    end->connection = NULL;
+    end->connection = nullptr;
 }
 
 static const struct connection_handlers end_handlers = {end_opened, end_received, end_drained, end_closed};
@@ -134,11 +134,11 @@ static void pair_close(struct pair *pair)
 {
     struct end *ends[] = {&pair->dialled, &pair->accepted};
     for (int i = 0; i < 2; i++) {
-        if (ends[i]->connection != NULL) {
+        if (ends[i]->connection != nullptr) {
             pair->world.network.close(ends[i]->connection);
         }
     }
-    if (pair->listener != NULL) {
+    if (pair->listener != nullptr) {
         pair->world.network.listener_close(pair->listener);
     }
     uv_world_close(&pair->world);
@@ -171,7 +171,7 @@ static void test_every_byte_arrives_before_the_end_of_file(void **state)
     uv_world_wait(&pair.world, dialled_is_sent, &pair);
     assert_true(pair.dialled.drained);
     pair.world.network.close(pair.dialled.connection);
-    pair.dialled.connection = NULL;
+    pair.dialled.connection = nullptr;
     uv_world_wait(&pair.world, end_is_closed, &pair.accepted);
     assert_int_equal(pair.accepted.n_received, BYTES);
     assert_true(pair.accepted.sum == sum);
@@ -285,7 +285,7 @@ static void dial_ends(const char *host, enum connection_end how)
     pair_listen(&pair, "127.0.0.1");
     uint16_t port = pair_port(&pair);
     pair.world.network.listener_close(pair.listener);
-    pair.listener = NULL;
+    pair.listener = nullptr;
     pair_dial(&pair, host, port);
     uv_world_wait(&pair.world, end_is_closed, &pair.dialled);
     assert_int_equal(pair.dialled.how, how);
@@ -350,9 +350,9 @@ static void test_dial_that_is_closed_calls_nobody(void **state)
                 uv_world_poll(&pair.world);
             }
             bool opened = pair.dialled.opened;
-            if (pair.dialled.connection != NULL) {
+            if (pair.dialled.connection != nullptr) {
                 pair.world.network.close(pair.dialled.connection);
-                pair.dialled.connection = NULL;
+                pair.dialled.connection = nullptr;
             }
             bool closed = pair.dialled.closed;
             pair_close(&pair);
@@ -379,7 +379,7 @@ static void test_all_addresses_take_both_families(void **state)
 {
     (void)state;
     static const char *const hosts[] = {"0.0.0.0", "::", ""}; /* "" binds IPv4 and IPv6 without a conflict */
-    for (size_t i = 0; i < sizeof hosts / sizeof hosts[0]; i++) {
+    for (size_t i = 0; i < _Countof(hosts); i++) {
         struct pair pair;
         pair_listen(&pair, hosts[i]);
         pair_dial(&pair, "127.0.0.1", pair_port(&pair));
@@ -393,7 +393,7 @@ static void test_address_in_use_and_wrong_names_say_what_to_do(void **state)
 {
     (void)state;
     struct pair pair;
-    struct listener *second = NULL;
+    struct listener *second = nullptr;
     struct error_text text;
     pair_listen(&pair, "127.0.0.1");
     struct network *network = &pair.world.network;
@@ -420,7 +420,7 @@ static void test_a_port_can_be_listened_on_again_at_once(void **state)
     uint16_t port = pair_port(&pair);
     struct network *network = &pair.world.network;
     network->close(pair.accepted.connection); /* we close first: TIME_WAIT is on our side */
-    pair.accepted.connection = NULL;
+    pair.accepted.connection = nullptr;
     uv_world_wait(&pair.world, end_is_closed, &pair.dialled);
     network->listener_close(pair.listener);
     assert_int_equal(
@@ -498,5 +498,5 @@ int main(void)
         cmocka_unit_test(test_accept_without_descriptors_waits_and_does_not_spin),
         cmocka_unit_test(test_connections_have_no_delay_and_a_time_out),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

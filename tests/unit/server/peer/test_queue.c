@@ -91,7 +91,7 @@ static void order_with(const char *key)
 static void test_raft_goes_before_operations_before_chunks(void **state)
 {
     (void)state;
-    order_with(NULL);
+    order_with(nullptr);
     order_with(TEST_KEY);
 }
 
@@ -100,7 +100,7 @@ static void test_network_gets_a_bounded_number_of_bytes_ahead(void **state)
     (void)state;
     struct world world;
     struct member members[2];
-    blocked_open(&world, members, NULL);
+    blocked_open(&world, members, nullptr);
     for (uint64_t i = 0; i < 8; i++) {
         assert_true(send_chunk(&members[0], i));
     }
@@ -119,7 +119,7 @@ static void test_a_full_class_refuses_and_leaves_the_others_alone(void **state)
     (void)state;
     struct world world;
     struct member members[2];
-    blocked_open(&world, members, NULL);
+    blocked_open(&world, members, nullptr);
     uint64_t n_chunks = 0, n_reads = 0, n_appends = 0;
     while (send_chunk(&members[0], n_chunks)) {
         n_chunks++;
@@ -167,7 +167,7 @@ static void test_what_was_queued_dies_with_its_stream(void **state)
     (void)state;
     struct world world;
     struct member members[2];
-    blocked_open(&world, members, NULL);
+    blocked_open(&world, members, nullptr);
     for (uint64_t i = 1; i < 3000; i++) {
         assert_true(member_send_vote(&members[0], 2, i));
         assert_true(send_read_index(&members[0], i));
@@ -193,7 +193,7 @@ static void test_a_link_that_takes_nothing_is_closed(void **state)
     (void)state;
     struct world world;
     struct member members[2];
-    blocked_open(&world, members, NULL);
+    blocked_open(&world, members, nullptr);
     assert_true(member_send_vote(&members[0], 2, 1));
     world_advance(&world, 590);
     assert_true(peer_is_up(members[0].peers[2]));
@@ -210,7 +210,7 @@ static void test_a_blocked_loop_is_no_stall_of_the_link(void **state)
     (void)state;
     struct world world;
     struct member members[2];
-    blocked_open(&world, members, NULL);
+    blocked_open(&world, members, nullptr);
     assert_true(member_send_vote(&members[0], 2, 1));
     world_run(&world);
     world.now_ns += 2000 * UINT64_C(1000000);
@@ -226,7 +226,7 @@ static void test_a_slow_link_is_not_closed(void **state)
     (void)state;
     struct world world;
     struct member members[2];
-    blocked_open(&world, members, NULL);
+    blocked_open(&world, members, nullptr);
     for (uint64_t i = 0; i < 100; i++) {
         assert_true(member_send_vote(&members[0], 2, i));
     }
@@ -246,7 +246,7 @@ static void test_a_link_with_nothing_to_send_is_not_closed(void **state)
     struct world world;
     struct member members[2];
     world_open(&world);
-    members_open(members, 2, &world, NULL);
+    members_open(members, 2, &world, nullptr);
     assert_true(member_send_vote(&members[0], 2, 1));
     world_advance(&world, 100000);
     assert_true(peer_is_up(members[0].peers[2]));
@@ -272,5 +272,5 @@ int main(void)
         cmocka_unit_test(test_a_slow_link_is_not_closed),
         cmocka_unit_test(test_a_link_with_nothing_to_send_is_not_closed),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

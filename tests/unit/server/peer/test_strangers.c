@@ -41,13 +41,13 @@ static void pair_open_with(struct pair *pair, struct keys keys, bool introduces,
 
 static void pair_open(struct pair *pair, struct keys keys, bool introduces)
 {
-    pair_open_with(pair, keys, introduces, NULL);
+    pair_open_with(pair, keys, introduces, nullptr);
 }
 
 static void an_unknown_member_is_accepted_after_authentication(void **state)
 {
     (void)state;
-    static const char *const keys[] = {NULL, TEST_KEY};
+    static const char *const keys[] = {nullptr, TEST_KEY};
     for (size_t i = 0; i < 2; i++) {
         struct pair pair;
         pair_open(&pair, (struct keys){keys[i], keys[i], PEER_STRANGER_WELCOME}, true);
@@ -74,7 +74,7 @@ static void a_stranger_with_another_key_is_refused(void **state)
 static void a_removed_member_is_notified(void **state)
 {
     (void)state;
-    static const char *const keys[] = {NULL, TEST_KEY};
+    static const char *const keys[] = {nullptr, TEST_KEY};
     for (size_t i = 0; i < 2; i++) {
         struct pair pair;
         pair_open(&pair, (struct keys){keys[i], keys[i], PEER_STRANGER_REMOVED}, true);
@@ -125,7 +125,7 @@ static void a_stranger_without_id_and_address_is_refused(void **state)
 {
     (void)state;
     struct pair pair;
-    pair_open(&pair, (struct keys){NULL, NULL, PEER_STRANGER_WELCOME}, false);
+    pair_open(&pair, (struct keys){nullptr, nullptr, PEER_STRANGER_WELCOME}, false);
     expect_events(&pair.members[1], "");
     expect_note(&pair.members[1], "n1 is not a member of this cluster");
     members_close(pair.members, 2);
@@ -141,21 +141,21 @@ static void a_member_of_another_cluster_is_reported_only_if_authentic(void **sta
         const char *certified; /* NULL: no TLS */
         bool is_reported;
     } cases[] = {
-        {NULL, NULL, NULL, NULL, true},
-        {TEST_KEY, TEST_KEY, NULL, NULL, true},
-        {other_key, TEST_KEY, other_key, NULL, true},
-        {NULL, NULL, NULL, "n1", true},
-        {other_key, TEST_KEY, NULL, "n1", true},
-        {other_key, TEST_KEY, NULL, NULL, false},
-        {NULL, TEST_KEY, NULL, NULL, false},
-        {NULL, NULL, NULL, "n3", false},
+        {nullptr, nullptr, nullptr, nullptr, true},
+        {TEST_KEY, TEST_KEY, nullptr, nullptr, true},
+        {other_key, TEST_KEY, other_key, nullptr, true},
+        {nullptr, nullptr, nullptr, "n1", true},
+        {other_key, TEST_KEY, nullptr, "n1", true},
+        {other_key, TEST_KEY, nullptr, nullptr, false},
+        {nullptr, TEST_KEY, nullptr, nullptr, false},
+        {nullptr, nullptr, nullptr, "n3", false},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct pair pair;
         struct member *n1 = &pair.members[0], *n2 = &pair.members[1];
         world_open(&pair.world);
         certified = cases[i].certified;
-        pair.world.network.proves = certified != NULL ? proves : NULL;
+        pair.world.network.proves = certified != nullptr ? proves : nullptr;
         member_open(
             n2, &(struct member_options){
                     .world = &pair.world, .number = 2, .key = cases[i].key_of_2, .key_also = cases[i].second_key_of_2});
@@ -184,5 +184,5 @@ int main(void)
         cmocka_unit_test(a_stranger_without_id_and_address_is_refused),
         cmocka_unit_test(a_member_of_another_cluster_is_reported_only_if_authentic),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -17,7 +17,7 @@ static void test_members_connect_both_ways(void **state)
     struct world world;
     struct member members[3];
     world_open(&world);
-    members_open(members, 3, &world, NULL);
+    members_open(members, 3, &world, nullptr);
     for (unsigned i = 1; i <= 3; i++) {
         for (unsigned other = 1; other <= 3; other++) {
             if (other != i) {
@@ -58,7 +58,7 @@ static void test_frames_arrive_in_order_and_once(void **state)
     struct world world;
     struct member members[2];
     world_open(&world);
-    members_open(members, 2, &world, NULL);
+    members_open(members, 2, &world, nullptr);
     assert_true(member_send_vote(&members[0], 2, 1));
     assert_true(member_send_vote(&members[0], 2, 2));
     world_run(&world);
@@ -76,7 +76,7 @@ static void test_frames_of_one_loop_iteration_share_one_write(void **state)
     struct world world;
     struct member members[2];
     world_open(&world);
-    members_open(members, 2, &world, NULL);
+    members_open(members, 2, &world, nullptr);
     size_t before = world.n_sends;
     for (uint64_t i = 0; i < 50; i++) {
         assert_true(member_send_vote(&members[0], 2, i));
@@ -94,7 +94,7 @@ static void test_flush_does_not_wait_for_the_end_of_the_turn(void **state)
     struct world world;
     struct member members[2];
     world_open(&world);
-    members_open(members, 2, &world, NULL);
+    members_open(members, 2, &world, nullptr);
     size_t before = world.n_sends;
     assert_true(member_send_vote(&members[0], 2, 1));
     peer_set_flush(members[0].set);
@@ -152,7 +152,7 @@ static void test_frames_are_whole_however_they_are_split(void **state)
 {
     (void)state;
     for (size_t piece_bytes = 1; piece_bytes < 400; piece_bytes++) {
-        split_everywhere(NULL, piece_bytes);
+        split_everywhere(nullptr, piece_bytes);
         split_everywhere(TEST_KEY, piece_bytes);
     }
 }
@@ -205,7 +205,7 @@ static void test_end_of_file_comes_after_everything_that_was_sent(void **state)
         struct world world;
         struct member members[2];
         world_open(&world);
-        members_open(members, 2, &world, NULL);
+        members_open(members, 2, &world, nullptr);
         world.piece_bytes = 3;
         assert_true(member_send_vote(&members[0], 2, 1));
         assert_true(member_send_vote(&members[0], 2, 2));
@@ -224,7 +224,7 @@ static void test_a_time_out_is_broken_and_no_end_of_file(void **state)
     struct world world;
     struct member members[2];
     world_open(&world);
-    members_open(members, 2, &world, NULL);
+    members_open(members, 2, &world, nullptr);
     world_cut_port(&world, 7002, CONNECTION_TIMED_OUT);
     world_run(&world);
     expect_events(&members[1], "n1 inbound down: broken\n");
@@ -237,7 +237,7 @@ static void test_half_a_frame_at_the_end_is_not_delivered(void **state)
     struct world world;
     struct member members[2];
     world_open(&world);
-    members_open(members, 2, &world, NULL);
+    members_open(members, 2, &world, nullptr);
     world.window_bytes = 50; /* only part of the second frame is sent */
     assert_true(member_send_vote(&members[0], 2, 1));
     assert_true(member_send_vote(&members[0], 2, 2));
@@ -258,7 +258,7 @@ static void test_killed_process_is_seen_on_both_streams_and_refuses_the_redial(v
     struct world world;
     struct member members[2];
     world_open(&world);
-    members_open(members, 2, &world, NULL);
+    members_open(members, 2, &world, nullptr);
     member_close(&members[0]);
     world_run(&world);
     buffer_append(&members[1].events, "", 1);
@@ -278,7 +278,7 @@ static void test_redial_while_the_stream_still_seems_up_happens_when_it_ends(voi
     struct world world;
     struct member members[2];
     world_open(&world);
-    members_open(members, 2, &world, NULL);
+    members_open(members, 2, &world, nullptr);
     size_t dials = world.n_dials;
     peer_redial(members[1].peers[1]);
     world_run(&world);
@@ -325,7 +325,7 @@ static void test_back_off_begins_anew_after_a_good_connection_only(void **state)
     struct world world;
     struct member members[2];
     world_open(&world);
-    members_open(members, 2, &world, NULL);
+    members_open(members, 2, &world, nullptr);
     peer_remove(members[1].peers[1]); /* n1's dials are refused from now on */
     world_advance(&world, 20000);
     member_add(&members[1], 1);
@@ -426,7 +426,7 @@ static void test_a_new_process_ends_our_stream_to_the_old_one(void **state)
     struct world world;
     struct member members[2], reborn;
     world_open(&world);
-    members_open(members, 2, &world, NULL);
+    members_open(members, 2, &world, nullptr);
     world_pause_port(&world, 7001, true);
     member_close(&members[0]);
     member_open_half(&reborn, &(struct member_options){.world = &world, .number = 1, .run = 1});
@@ -470,7 +470,7 @@ static void test_new_process_replaces_the_old_ones_stream(void **state)
     struct world world;
     struct member members[2], reborn;
     world_open(&world);
-    members_open(members, 2, &world, NULL);
+    members_open(members, 2, &world, nullptr);
     /* What the old process sent last is still on its way when the new one connects. */
     assert_true(member_send_vote(&members[0], 2, 1));
     world_pause_port(&world, 7002, true);
@@ -492,7 +492,7 @@ static void test_new_process_replaces_the_old_ones_stream(void **state)
 
 static void with_key_and_without(void (*check)(const char *key))
 {
-    check(NULL);
+    check(nullptr);
     check(TEST_KEY);
 }
 
@@ -533,12 +533,12 @@ static void act_in_up_and_down(int what, bool up)
         struct world world;
         struct member members[3], reborn;
         world_open(&world);
-        members_open(members, 2, &world, turn == 0 ? NULL : TEST_KEY);
+        members_open(members, 2, &world, turn == 0 ? nullptr : TEST_KEY);
         *(up ? &members[1].on_up : &members[1].on_down) = what;
         world_pause_port(&world, 7002, true);
         member_close(&members[0]);
         member_open_half(&reborn, &(struct member_options){
-                                      .world = &world, .number = 1, .run = 1, .key = turn == 0 ? NULL : TEST_KEY});
+                                      .world = &world, .number = 1, .run = 1, .key = turn == 0 ? nullptr : TEST_KEY});
         world_advance(&world, 300);
         member_close(&reborn);
         world_run(&world);
@@ -565,7 +565,7 @@ static void test_a_note_may_close_the_set(void **state)
     struct member members[2];
     struct raw raw;
     world_open(&world);
-    members_open(members, 2, &world, NULL);
+    members_open(members, 2, &world, nullptr);
     members[0].on_note = DO_CLOSE_SET;
     raw_dial(&raw, &world, 7001);
     world_run(&world);
@@ -585,7 +585,7 @@ static void test_another_incarnation_ends_the_streams(void **state)
     struct member members[2];
     uint8_t incarnation[16];
     world_open(&world);
-    members_open(members, 2, &world, NULL);
+    members_open(members, 2, &world, nullptr);
     incarnation_of(9, incarnation);
     peer_set_incarnation(members[0].peers[2], incarnation);
     assert_false(peer_is_up(members[0].peers[2]));
@@ -615,7 +615,7 @@ static void test_another_address_is_dialled_at_once(void **state)
     member_join(&members[1]);
     member_add(&members[1], 1);
     incarnation_of(2, incarnation);
-    members[0].peers[2] = peer_add(members[0].set, "n2", "wrong", 1, incarnation, NULL);
+    members[0].peers[2] = peer_add(members[0].set, "n2", "wrong", 1, incarnation, nullptr);
     world_run(&world);
     assert_false(peer_is_up(members[0].peers[2]));
     peer_set_address(members[0].peers[2], "right", 7002);
@@ -657,5 +657,5 @@ int main(void)
         cmocka_unit_test(test_another_incarnation_ends_the_streams),
         cmocka_unit_test(test_another_address_is_dialled_at_once),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -98,7 +98,7 @@ static void side_add(struct side *side, unsigned number, uint16_t port)
 {
     uint8_t incarnation[16];
     memset(incarnation, (int)number, 16);
-    side->peer = peer_add(side->set, number == 1 ? "n1" : "n2", "127.0.0.1", port, incarnation, NULL);
+    side->peer = peer_add(side->set, number == 1 ? "n1" : "n2", "127.0.0.1", port, incarnation, nullptr);
 }
 
 static bool sides_are_up(void *arg)
@@ -157,7 +157,7 @@ static void send_all(const char *key)
 static void test_frames_of_every_size_arrive_in_order(void **state)
 {
     (void)state;
-    send_all(NULL);
+    send_all(nullptr);
     send_all("0123456789abcdef0123456789abcdef");
 }
 
@@ -196,5 +196,5 @@ int main(void)
         cmocka_unit_test(test_frames_of_every_size_arrive_in_order),
         cmocka_unit_test(test_closed_process_is_an_end_of_file_and_a_refused_redial),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -24,14 +24,14 @@ static uint64_t uv_world_mono_ns(void *impl)
 static void uv_world_random(void *impl, void *bytes, size_t len)
 {
     (void)impl;
-    CHECK(uv_random(NULL, NULL, bytes, len, 0, NULL) == 0);
+    CHECK(uv_random(nullptr, nullptr, bytes, len, 0, nullptr) == 0);
 }
 
 static struct timer *uv_world_timer_open(void *impl, void (*fired)(void *arg), void *arg)
 {
     struct uv_world *world = impl;
     struct timer *timer = calloc(1, sizeof *timer);
-    CHECK(timer != NULL);
+    CHECK(timer != nullptr);
     timer->fired = fired;
     timer->arg = arg;
     CHECK(uv_timer_init(&world->uv, &timer->uv) == 0);
@@ -62,7 +62,7 @@ static void timer_closed(uv_handle_t *handle)
 
 static void uv_world_timer_close(struct timer *timer)
 {
-    if (timer != NULL) {
+    if (timer != nullptr) {
         uv_close((uv_handle_t *)&timer->uv, timer_closed);
     }
 }
@@ -72,7 +72,7 @@ static void uv_world_post(void *impl, struct post *post)
     struct uv_world *world = impl;
     if (!post->queued) {
         post->queued = 1;
-        post->next = NULL;
+        post->next = nullptr;
         *world->posts_end = post;
         world->posts_end = &post->next;
     }
@@ -81,7 +81,7 @@ static void uv_world_post(void *impl, struct post *post)
 static void uv_world_post_cancel(void *impl, struct post *post)
 {
     struct uv_world *world = impl;
-    for (struct post **at = &world->posts; post->queued && *at != NULL; at = &(*at)->next) {
+    for (struct post **at = &world->posts; post->queued && *at != nullptr; at = &(*at)->next) {
         if (*at == post) {
             *at = post->next;
             if (world->posts_end == &post->next) {
@@ -97,7 +97,7 @@ static void run_posts(uv_check_t *check)
 {
     struct uv_world *world = check->data;
     world->n_turns++;
-    while (world->posts != NULL) {
+    while (world->posts != nullptr) {
         struct post *post = world->posts;
         uv_world_post_cancel(world, post);
         post->run(post);
@@ -165,8 +165,8 @@ void uv_world_close(struct uv_world *world)
     bool closed = false;
     network_uv_close(&world->network, network_closed, &closed);
     uv_world_wait(world, is_true, &closed);
-    uv_close((uv_handle_t *)&world->deadline, NULL);
-    uv_close((uv_handle_t *)&world->after_io, NULL);
+    uv_close((uv_handle_t *)&world->deadline, nullptr);
+    uv_close((uv_handle_t *)&world->after_io, nullptr);
     (void)uv_run(&world->uv, UV_RUN_DEFAULT);
     assert_int_equal(uv_loop_close(&world->uv), 0);
 }

@@ -68,7 +68,7 @@ static struct timer *world_timer_open(void *impl, void (*fired)(void *arg), void
 {
     struct world *world = impl;
     struct timer *timer = calloc(1, sizeof *timer);
-    CHECK(timer != NULL);
+    CHECK(timer != nullptr);
     *timer = (struct timer){.world = world, .next = world->timers, .fired = fired, .arg = arg};
     world->timers = timer;
     return timer;
@@ -86,7 +86,7 @@ static void world_timer_stop(struct timer *timer)
 
 static void world_timer_close(struct timer *timer)
 {
-    if (timer == NULL) {
+    if (timer == nullptr) {
         return;
     }
     struct timer **at = &timer->world->timers;
@@ -102,7 +102,7 @@ static void world_post(void *impl, struct post *post)
     struct world *world = impl;
     if (!post->queued) {
         post->queued = 1;
-        post->next = NULL;
+        post->next = nullptr;
         *world->posts_end = post;
         world->posts_end = &post->next;
     }
@@ -127,7 +127,7 @@ static void world_post_cancel(void *impl, struct post *post)
 
 static void world_run_posts(struct world *world)
 {
-    while (world->posts != NULL) {
+    while (world->posts != nullptr) {
         struct post *post = world->posts;
         world_post_cancel(world, post);
         post->run(post);
@@ -142,13 +142,13 @@ static enum error world_listen(void *impl, const char *host, uint16_t port,
 {
     (void)host;
     struct world *world = impl;
-    for (struct listener *at = world->listeners; at != NULL; at = at->next) {
+    for (struct listener *at = world->listeners; at != nullptr; at = at->next) {
         if (at->port == port) {
             return error_set(text, ERROR_NETWORK, "in use");
         }
     }
     *listener = calloc(1, sizeof **listener);
-    CHECK(*listener != NULL);
+    CHECK(*listener != nullptr);
     **listener =
         (struct listener){.world = world, .next = world->listeners, .port = port, .accepted = accepted, .arg = arg};
     world->listeners = *listener;
@@ -163,7 +163,7 @@ static uint16_t world_listener_port(const struct listener *listener)
 static void world_listener_close(struct listener *listener)
 {
     struct listener **at = &listener->world->listeners;
-    while (*at != NULL && *at != listener) {
+    while (*at != nullptr && *at != listener) {
         at = &(*at)->next;
     }
     if (*at == listener) {
@@ -175,11 +175,11 @@ static void world_listener_close(struct listener *listener)
 static struct connection *connection_new(struct world *world, uint16_t port)
 {
     struct connection *connection = calloc(1, sizeof *connection);
-    CHECK(connection != NULL);
+    CHECK(connection != nullptr);
     connection->world = world;
     connection->port = port;
     struct connection **at = &world->connections;
-    while (*at != NULL) { /* oldest first: they are served in this order */
+    while (*at != nullptr) { /* oldest first: they are served in this order */
         at = &(*at)->next;
     }
     *at = connection;
@@ -198,7 +198,7 @@ static struct connection *world_dial(void *impl, const char *host, uint16_t port
     world->n_dials++;
     world->last_dial_ms = world_now_ms(world);
     (void)snprintf(world->last_dial_host, sizeof world->last_dial_host, "%s", host);
-    bool is_numeric = strpbrk(host, ".:") != NULL;
+    bool is_numeric = strpbrk(host, ".:") != nullptr;
     world->n_numeric_dials += is_numeric;
     if (world->silent || (!is_numeric && (port == world->stale_ports[0] || port == world->stale_ports[1]))) {
         connection->give_up_ns = world->now_ns + 2000000000u;
@@ -221,7 +221,7 @@ static void connection_pump(struct connection *connection)
         return;
     }
     size_t room = outbox->len;
-    if (other != NULL) {
+    if (other != nullptr) {
         size_t window = connection->world->window_bytes;
         room = other->inbox.len < window ? window - other->inbox.len : 0;
         room = room < outbox->len ? room : outbox->len;
@@ -249,9 +249,9 @@ static void connection_cut(struct connection *connection, enum connection_end en
 {
     struct connection *other = connection->other;
     connection->gone = true;
-    connection->other = NULL;
-    if (other != NULL) {
-        other->other = NULL;
+    connection->other = nullptr;
+    if (other != nullptr) {
+        other->other = nullptr;
         other->ending = true;
         other->end = end;
     }
@@ -276,13 +276,13 @@ static bool connection_connect(struct connection *connection)
         connection->handlers->closed(connection->arg, CONNECTION_TIMED_OUT);
         return true;
     }
-    for (struct listener *listener = world->listeners; listener != NULL; listener = listener->next) {
+    for (struct listener *listener = world->listeners; listener != nullptr; listener = listener->next) {
         if (listener->port == connection->port) {
             struct connection *accepted = connection_new(world, connection->port);
             accepted->other = connection;
             connection->other = accepted;
             connection->connecting = false;
-            listener->accepted(listener->arg, accepted, world->source != NULL ? world->source : "127.0.0.1:999");
+            listener->accepted(listener->arg, accepted, world->source != nullptr ? world->source : "127.0.0.1:999");
             if (!connection->gone) {
                 connection->handlers->opened(connection->arg);
             }
@@ -302,7 +302,7 @@ static bool connection_deliver(struct connection *connection)
         len = world->piece_bytes;
     }
     uint8_t *bytes = malloc(len); /* exact size, so that the sanitizer catches an over-read */
-    CHECK(bytes != NULL);
+    CHECK(bytes != nullptr);
     memcpy(bytes, connection->inbox.base, len);
     memmove(connection->inbox.base, connection->inbox.base + len, connection->inbox.len - len);
     connection->inbox.len -= len;
@@ -342,7 +342,7 @@ static bool connection_step(struct connection *connection)
 
 static void world_reap(struct world *world)
 {
-    for (struct connection **at = &world->connections; *at != NULL;) {
+    for (struct connection **at = &world->connections; *at != nullptr;) {
         struct connection *connection = *at;
         if (connection->gone) {
             *at = connection->next;
@@ -359,10 +359,10 @@ void world_run(struct world *world)
 {
     for (bool more = true; more;) {
         more = false;
-        for (struct connection *at = world->connections; at != NULL; at = at->next) {
+        for (struct connection *at = world->connections; at != nullptr; at = at->next) {
             more = connection_step(at) || more;
         }
-        more = world->posts != NULL || more;
+        more = world->posts != nullptr || more;
         world_run_posts(world);
         world_reap(world);
     }
@@ -370,9 +370,9 @@ void world_run(struct world *world)
 
 static struct timer *world_next_timer(struct world *world, uint64_t until_ns)
 {
-    struct timer *first = NULL;
-    for (struct timer *timer = world->timers; timer != NULL; timer = timer->next) {
-        if (timer->due_ns != 0 && timer->due_ns <= until_ns && (first == NULL || timer->due_ns < first->due_ns)) {
+    struct timer *first = nullptr;
+    for (struct timer *timer = world->timers; timer != nullptr; timer = timer->next) {
+        if (timer->due_ns != 0 && timer->due_ns <= until_ns && (first == nullptr || timer->due_ns < first->due_ns)) {
             first = timer;
         }
     }
@@ -385,14 +385,14 @@ void world_advance(struct world *world, uint64_t ms)
     world_run(world);
     for (;;) {
         struct timer *timer = world_next_timer(world, until_ns);
-        uint64_t next_ns = timer != NULL ? timer->due_ns : until_ns;
-        for (struct connection *at = world->connections; at != NULL; at = at->next) {
+        uint64_t next_ns = timer != nullptr ? timer->due_ns : until_ns;
+        for (struct connection *at = world->connections; at != nullptr; at = at->next) {
             if (at->give_up_ns > world->now_ns && at->give_up_ns < next_ns) {
                 next_ns = at->give_up_ns;
             }
         }
         world->now_ns = next_ns > world->now_ns ? next_ns : world->now_ns;
-        if (timer != NULL && timer->due_ns == next_ns) {
+        if (timer != nullptr && timer->due_ns == next_ns) {
             timer->due_ns = 0;
             timer->fired(timer->arg);
         } else if (next_ns == until_ns) {
@@ -410,13 +410,13 @@ uint64_t world_now_ms(const struct world *world)
 
 void world_cut_port(struct world *world, uint16_t port, enum connection_end end)
 {
-    for (struct connection *at = world->connections; at != NULL; at = at->next) {
+    for (struct connection *at = world->connections; at != nullptr; at = at->next) {
         if (at->port == port && !at->gone) {
-            if (at->other != NULL) {
-                at->other->other = NULL;
+            if (at->other != nullptr) {
+                at->other->other = nullptr;
                 at->other->ending = true;
                 at->other->end = end;
-                at->other = NULL;
+                at->other = nullptr;
             }
             at->ending = true;
             at->end = end;
@@ -426,7 +426,7 @@ void world_cut_port(struct world *world, uint16_t port, enum connection_end end)
 
 void world_pause_port(struct world *world, uint16_t port, bool paused)
 {
-    for (struct connection *at = world->connections; at != NULL; at = at->next) {
+    for (struct connection *at = world->connections; at != nullptr; at = at->next) {
         if (at->port == port) {
             at->paused = paused;
         }
@@ -435,7 +435,7 @@ void world_pause_port(struct world *world, uint16_t port, bool paused)
 
 void world_pause_diallers(struct world *world, uint16_t port)
 {
-    for (struct connection *at = world->connections; at != NULL; at = at->next) {
+    for (struct connection *at = world->connections; at != nullptr; at = at->next) {
         if (at->port == port && at->dialled) {
             at->paused = true;
         }
@@ -444,7 +444,7 @@ void world_pause_diallers(struct world *world, uint16_t port)
 
 struct connection *world_first_dialled(struct world *world, uint16_t port)
 {
-    for (struct connection *at = world->connections; at != NULL; at = at->next) {
+    for (struct connection *at = world->connections; at != nullptr; at = at->next) {
         if (at->dialled && at->port == port) {
             return at;
         }
@@ -484,7 +484,7 @@ void world_open(struct world *world)
 void world_close(struct world *world)
 {
     world_reap(world);
-    CHECK(world->timers == NULL && world->posts == NULL && world->listeners == NULL && world->connections == NULL);
+    CHECK(world->timers == nullptr && world->posts == nullptr && world->listeners == nullptr && world->connections == nullptr);
 }
 
 /* ---- raw ---- */
@@ -508,7 +508,7 @@ static void raw_drained(void *arg)
 static void raw_closed(void *arg, enum connection_end end)
 {
     struct raw *raw = arg;
-    raw->connection = NULL;
+    raw->connection = nullptr;
     raw->closed = true;
     raw->end = end;
 }
@@ -530,7 +530,7 @@ static void raw_accepted(void *arg, struct connection *connection, const char *r
 {
     (void)remote;
     struct raw *raw = arg;
-    if (raw->connection != NULL) {
+    if (raw->connection != nullptr) {
         world_connection_close(connection);
         return;
     }
@@ -541,24 +541,24 @@ static void raw_accepted(void *arg, struct connection *connection, const char *r
 
 struct listener *raw_listen(struct raw *raw, struct world *world, uint16_t port)
 {
-    struct listener *listener = NULL;
+    struct listener *listener = nullptr;
     *raw = (struct raw){.world = world};
-    CHECK(world_listen(world, "raw", port, raw_accepted, raw, &listener, NULL) == ERROR_NONE);
+    CHECK(world_listen(world, "raw", port, raw_accepted, raw, &listener, nullptr) == ERROR_NONE);
     return listener;
 }
 
 void raw_send(struct raw *raw, const void *bytes, size_t len)
 {
-    if (raw->connection != NULL) {
+    if (raw->connection != nullptr) {
         world_send(raw->connection, bytes, len);
     }
 }
 
 void raw_close(struct raw *raw)
 {
-    if (raw->connection != NULL) {
+    if (raw->connection != nullptr) {
         world_connection_close(raw->connection);
-        raw->connection = NULL;
+        raw->connection = nullptr;
     }
     buffer_close(&raw->received);
 }

@@ -45,7 +45,7 @@ static void four_fifths_are_a_note_and_full_is_a_problem(void **state)
         const char *code; /* NULL: there is no entry */
         bool is_note;
     } cases[] = {
-        {{.names = 799999, .state_bytes = STATE_BYTES / 5 * 4 - 1}, NULL, false},
+        {{.names = 799999, .state_bytes = STATE_BYTES / 5 * 4 - 1}, nullptr, false},
         {{.names = 800000}, "names_nearly_full", true},
         {{.names = 998999}, "names_nearly_full", true},
         {{.names = LIMIT_SCHEDULES - 1}, "names_full", false},
@@ -54,11 +54,11 @@ static void four_fifths_are_a_note_and_full_is_a_problem(void **state)
         {{.state_bytes = STATE_BYTES - LIMIT_BATCH_BODY_BYTES}, "state_full", false},
         {{.state_bytes = LIMIT_STATE_BYTES}, "state_full", false},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct problem_list list = {0};
         cluster_add_problems(table_with(*state, cases[i].usage), &list);
-        assert_int_equal(problem_list_size(&list), cases[i].code != NULL);
-        if (cases[i].code != NULL) {
+        assert_int_equal(problem_list_size(&list), cases[i].code != nullptr);
+        if (cases[i].code != nullptr) {
             const struct problem *entry = problem_list_at(&list, 0);
             assert_string_equal(entry->code, cases[i].code);
             assert_int_equal(entry->is_note, cases[i].is_note);
@@ -86,7 +86,7 @@ static void a_refusal_names_the_fullest_limit_that_the_command_needs(void **stat
         {COMMAND_PUT_DRAIN, {LIMIT_SCHEDULES, STATE_BYTES}, "10000 drains"},
         {COMMAND_PUT_TIMETABLE, {0, 0}, "A documented limit"},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         const struct api_request request = {.command.kind = cases[i].kind};
         const struct outcome outcome = {
             .code = OUTCOME_CAPACITY,

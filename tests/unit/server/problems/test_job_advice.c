@@ -48,14 +48,14 @@ struct row {
 };
 
 static const struct row rows[] = {
-    {NULL, "", NULL, {.state = JOB_OK, WITH_AGENT}},
-    {"hosts disagree", "baton schedule get j", NULL, {.state = JOB_FAILING, .cause.kind = CAUSE_SIDES, WITH_AGENT}},
-    {"hosts disagree", "baton schedule get j", NULL, {.state = JOB_FAILING, .cause.kind = CAUSE_RUNS_TWICE}},
+    {nullptr, "", nullptr, {.state = JOB_OK, WITH_AGENT}},
+    {"hosts disagree", "baton schedule get j", nullptr, {.state = JOB_FAILING, .cause.kind = CAUSE_SIDES, WITH_AGENT}},
+    {"hosts disagree", "baton schedule get j", nullptr, {.state = JOB_FAILING, .cause.kind = CAUSE_RUNS_TWICE}},
 
     /* Pauses and drains restrict the advice of every rule. */
-    {NULL, "", "baton resume j", {.state = JOB_PAUSED, .freeze.scope = S("j")}},
-    {NULL, "baton unfreeze '*'", NULL, {.state = JOB_PAUSED, RESTORED}},
-    {"overdue", "baton unfreeze '*'", NULL, {OVERDUE, RESTORED}},
+    {nullptr, "", "baton resume j", {.state = JOB_PAUSED, .freeze.scope = S("j")}},
+    {nullptr, "baton unfreeze '*'", nullptr, {.state = JOB_PAUSED, RESTORED}},
+    {"overdue", "baton unfreeze '*'", nullptr, {OVERDUE, RESTORED}},
     {"overdue", "baton freezes", "baton trigger j --force --seen 2", {OVERDUE, .freeze.scope = S("*")}},
     {"overdue", "baton freezes j", "baton trigger j --force", {OVERDUE, .freeze.scope = S("j*"), WAITING}},
     {"canary is missing",
@@ -121,7 +121,7 @@ static const struct row rows[] = {
      {A_HALTS(HOLDER_LOST), A_HAS_AGENT, .history.problem.view.is_result_unknown = true}},
     {"halt by another job",
      "baton status k",
-     NULL,
+     nullptr,
      {FAILING(HALTED), WITH_AGENT, .halt = {S("a"), S("k"), .reason = FIRING_REASON_EXIT_CODE, .retry.job = S("k")}}},
     {"halt with an agent", "baton trigger j@a --seen 1", "baton resume j --halt", {A_HALTS(EXIT_CODE), A_HAS_AGENT}},
     {"halt with an agent",
@@ -146,7 +146,7 @@ static const struct row rows[] = {
      "baton resume j --halt",
      {A_HALTS(EXIT_CODE), .has_timetable = true, .cause.retry.has_stage = true}},
 
-    {"no host can start", "baton hosts --prefix j", NULL, {.state = JOB_NO_HOST}},
+    {"no host can start", "baton hosts --prefix j", nullptr, {.state = JOB_NO_HOST}},
     {"drained host is missing", "baton hosts a", "baton host rm a", {A_IS_DOWN, A_IS_DRAINED}},
 
     {"rerun",
@@ -159,49 +159,49 @@ static const struct row rows[] = {
      {FAILING(HOLDER_LOST), .has_timetable = true, .history.problem.may_still_run = true}},
     {"script has to run",
      "baton history j",
-     NULL,
+     nullptr,
      {FAILING(HOLDER_LOST), .has_timetable = true, .history.problem.may_still_run = true,
       .cause.retry.has_open_firing = true}},
-    {"script has to run", "baton trigger j --seen 2", NULL, {FAILING(EXIT_CODE), .naming = NAMING_BY_SERVICE}},
+    {"script has to run", "baton trigger j --seen 2", nullptr, {FAILING(EXIT_CODE), .naming = NAMING_BY_SERVICE}},
     {"script has to run",
      "baton firings j",
-     NULL,
+     nullptr,
      {FAILING(EXIT_CODE), .naming = NAMING_BY_SERVICE, .cause.retry.has_open_firing = true}},
-    {"failed host cannot retry", "baton resume j --halt", NULL, {A_HAS_FAILED(EXIT_CODE), WITH_AGENT}},
+    {"failed host cannot retry", "baton resume j --halt", nullptr, {A_HAS_FAILED(EXIT_CODE), WITH_AGENT}},
     {"failed host cannot retry", "baton history j@a", "baton resume j --halt", {A_HAS_FAILED(HOLDER_LOST), WITH_AGENT}},
     {"host does not list the job",
      "baton firings j@a",
      "baton schedule rm j@a --timetable",
      {FAILING(NOBODY_ASKED), ON_HOST_A, WITH_AGENT, .cause.is_unlisted = true}},
 
-    {"stage command fails", "baton firings j@a", NULL, {FAILING(DECLINED), OPEN_PROBLEM, ON_HOST_A, WITH_AGENT}},
+    {"stage command fails", "baton firings j@a", nullptr, {FAILING(DECLINED), OPEN_PROBLEM, ON_HOST_A, WITH_AGENT}},
     {"rerun", "baton history j", "baton trigger j", {FAILING(EXIT_CODE), WITH_AGENT, WAITING}},
     {"rerun", "baton hosts a", "baton undrain a", {FAILING(EXIT_CODE), ON_HOST_A, WITH_AGENT, WAITING, A_IS_DRAINED}},
 
     {"overdue",
      "baton trigger j --seen 2",
-     NULL,
+     nullptr,
      {.state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, ON_HOST_A, WITH_AGENT, .cause.n_others = 1}},
     {"overdue",
      "baton trigger j@a --seen 1",
-     NULL,
+     nullptr,
      {.state = JOB_FAILING,
       .cause.kind = CAUSE_OVERDUE,
       ON_HOST_A,
       WITH_AGENT,
       .cause.n_others = 1,
       .round = &open_round}},
-    {"waits for a parent", "baton status p", NULL, {CHILD, .cause.parent.has_problem = true}},
-    {"waits for a parent", "baton status p", NULL, {CHILD, .cause.parent.is_hidden = true}},
-    {"waits for a parent", "baton status p", NULL, {CHILD, .cause.parent.pending.firing.waits_for_parent = true}},
-    {"waits for a parent", "baton trigger p --seen 3", NULL, {CHILD}},
-    {"waits for a parent", "baton trigger p --seen 3", NULL, {CHILD, WAITING}},
-    {"waits for a parent", "baton trigger p --remaining --seen 3", NULL, {CHILD, .cause.parent.has_round = true}},
+    {"waits for a parent", "baton status p", nullptr, {CHILD, .cause.parent.has_problem = true}},
+    {"waits for a parent", "baton status p", nullptr, {CHILD, .cause.parent.is_hidden = true}},
+    {"waits for a parent", "baton status p", nullptr, {CHILD, .cause.parent.pending.firing.waits_for_parent = true}},
+    {"waits for a parent", "baton trigger p --seen 3", nullptr, {CHILD}},
+    {"waits for a parent", "baton trigger p --seen 3", nullptr, {CHILD, WAITING}},
+    {"waits for a parent", "baton trigger p --remaining --seen 3", nullptr, {CHILD, .cause.parent.has_round = true}},
     {"waits for a parent", "baton history p", "baton trigger p", {CHILD, .cause.parent.pending.is_running = true}},
     {"waits for a parent", "baton history p", "baton trigger p", {CHILD, .cause.parent.may_still_run = true}},
     {"rerun", "baton history j", "baton trigger j", {CHILD, .cause.retry.pending.is_running = true}},
-    {"rerun", "baton trigger j --seen 2", NULL, {FAILING(DEPENDENCY), WITH_AGENT, PLANNED}},
-    {"rerun", "baton trigger j --seen 2", NULL, {FAILING(HALTED), WITH_AGENT, PLANNED, .cause.is_rerun_blocked = true}},
+    {"rerun", "baton trigger j --seen 2", nullptr, {FAILING(DEPENDENCY), WITH_AGENT, PLANNED}},
+    {"rerun", "baton trigger j --seen 2", nullptr, {FAILING(HALTED), WITH_AGENT, PLANNED, .cause.is_rerun_blocked = true}},
     {"rerun", "baton hosts --prefix j", "baton trigger j", {RESULT_IS_UNKNOWN, WITH_AGENT}},
     {"script has to run",
      "baton history j",
@@ -209,16 +209,16 @@ static const struct row rows[] = {
      {RESULT_IS_UNKNOWN, .has_timetable = true, .naming = NAMING_BY_SERVICE}},
     {"rerun",
      "baton trigger j --firing 1970-01-02T00:00:00Z --seen 2",
-     NULL,
+     nullptr,
      {FAILING(EXIT_CODE), WITH_AGENT, PLANNED}},
     {"rerun",
      "baton trigger j --remaining --seen 2",
-     NULL,
+     nullptr,
      {FAILING(GROUP_FULL), ON_HOST_A, WITH_AGENT, .round = &closed_round}},
-    {"no agent", "baton runs j", NULL, {FAILING(EXIT_CODE)}},
-    {"no agent", "baton group get g", NULL, {FAILING(GROUP_FULL), .group = S("g")}},
+    {"no agent", "baton runs j", nullptr, {FAILING(EXIT_CODE)}},
+    {"no agent", "baton group get g", nullptr, {FAILING(GROUP_FULL), .group = S("g")}},
 };
-#define ROWS (sizeof rows / sizeof rows[0])
+#define ROWS _Countof(rows)
 
 static void expect_command(bool is_set, const struct advised_action *action, const char *wanted)
 {
@@ -237,16 +237,16 @@ static void each_status_gets_its_advice(void **state)
     for (const struct row *row = rows; row < rows + ROWS; row++) {
         struct job_status job = row->job;
         job.id = slice_of("j");
-        job.round = job.round != NULL ? job.round : &no_round;
+        job.round = job.round != nullptr ? job.round : &no_round;
         job.whole_round = job.round;
         job.cause.retry.seen_token = 1;
         job.seen_token = 2;
         job.cause.parent.seen_token = 3;
         const char *rule = job_advice_rule(&job);
-        assert_string_equal(rule != NULL ? rule : "none", row->rule != NULL ? row->rule : "none");
+        assert_string_equal(rule != nullptr ? rule : "none", row->rule != nullptr ? row->rule : "none");
         struct advice advice = job_advice(&job);
         expect_command(advice.has_action, &advice.action, row->next);
-        expect_command(advice.purpose != NULL, &advice.alternative, row->alternative != NULL ? row->alternative : "");
+        expect_command(advice.purpose != nullptr, &advice.alternative, row->alternative != nullptr ? row->alternative : "");
         advice_close(&advice);
     }
 }
@@ -255,10 +255,10 @@ static void each_rule_has_a_row(void **state)
 {
     (void)state;
     const char *rule;
-    for (size_t position = 0; (rule = job_advice_rule_at(position)) != NULL; position++) {
+    for (size_t position = 0; (rule = job_advice_rule_at(position)) != nullptr; position++) {
         bool has_row = false;
         for (const struct row *row = rows; row < rows + ROWS; row++) {
-            has_row |= row->rule != NULL && strcmp(row->rule, rule) == 0;
+            has_row |= row->rule != nullptr && strcmp(row->rule, rule) == 0;
         }
         if (!has_row) {
             fail_msg("no row has the rule \"%s\"", rule);
@@ -272,5 +272,5 @@ int main(void)
         cmocka_unit_test(each_status_gets_its_advice),
         cmocka_unit_test(each_rule_has_a_row),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

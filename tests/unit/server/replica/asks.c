@@ -26,17 +26,17 @@ void ask_wanted(struct node *node, struct ask *ask, const struct wanted *wanted)
     ask_begin(node, ask);
     (void)snprintf(ask->schedule, sizeof ask->schedule, "%s", wanted->schedule);
     (void)snprintf(ask->holder, sizeof ask->holder, "%s", wanted->holder);
-    if (wanted->key != NULL) {
+    if (wanted->key != nullptr) {
         (void)snprintf(ask->key, sizeof ask->key, "%s", wanted->key);
     }
-    if (wanted->occurrence != NULL) {
+    if (wanted->occurrence != nullptr) {
         (void)snprintf(ask->occurrence, sizeof ask->occurrence, "%s", wanted->occurrence);
     }
     ask->operation.command = (struct command){
         .kind = COMMAND_ACQUIRE,
         .acquire = {.schedule_id = slice_of(ask->schedule),
                     .holder = slice_of(ask->holder),
-                    .occurrence = wanted->occurrence == NULL ? (struct slice){0} : slice_of(ask->occurrence),
+                    .occurrence = wanted->occurrence == nullptr ? (struct slice){0} : slice_of(ask->occurrence),
                     .idempotency_key = slice_of(ask->key),
                     .lets_expire = wanted->lets_expire,
                     .has_ttl = true,

@@ -241,5 +241,5 @@ int main(void)
         cmocka_unit_test(keyed_members_form_a_cluster),
         cmocka_unit_test(advertised_addresses_are_told),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -32,7 +32,7 @@ static void begin_keyed(struct cluster *cluster, unsigned n, unsigned founders, 
 
 static void begin(struct cluster *cluster, unsigned n, unsigned founders, uint64_t seed)
 {
-    begin_keyed(cluster, n, founders, seed, NULL);
+    begin_keyed(cluster, n, founders, seed, nullptr);
 }
 
 static bool is_so(void *arg)
@@ -263,7 +263,7 @@ static void unsafe_membership_changes_are_refused(void **state)
     struct node *n1 = &cluster.nodes[0];
     ask_remove(n1, &ask, "n1");
     expect_code(n1, &ask, OUTCOME_LAST_VOTER);
-    ask_transfer(n1, &ask, NULL);
+    ask_transfer(n1, &ask, nullptr);
     expect_code(n1, &ask, OUTCOME_LAST_VOTER);
     ask_remove(n1, &ask, "nobody");
     expect_code(n1, &ask, OUTCOME_NOT_FOUND);
@@ -284,7 +284,7 @@ static void unsafe_membership_changes_are_refused(void **state)
     wait_members(&cluster, "n1 ");
     node_join(&cluster.nodes[1], n1);
     wait_members(&cluster, "n1 n2 ");
-    assert_true(guards_server(&n1->replica->raft, lost_id + 1) != NULL);
+    assert_true(guards_server(&n1->replica->raft, lost_id + 1) != nullptr);
     node_join(&cluster.nodes[2], n1);
     wait_members(&cluster, "n1 n2 n3 ");
     ask_remove(n1, &ask, "n2");
@@ -306,7 +306,7 @@ static void a_paused_member_does_not_count_towards_a_quorum(void **state)
     begin(&cluster, 5, 5, 795);
     struct node *leader = cluster_wait_leader(&cluster);
     cluster_run(&cluster, 2000);
-    const struct node *victim = NULL;
+    const struct node *victim = nullptr;
     for (unsigned i = 0, paused = 0; i < 5; i++) {
         struct node *node = &cluster.nodes[i];
         if (node != leader && paused < 2) {
@@ -400,5 +400,5 @@ int main(void)
         cmocka_unit_test(a_wiped_member_comes_back_under_its_name),
         cmocka_unit_test(a_returning_member_follows_an_unknown_leader),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

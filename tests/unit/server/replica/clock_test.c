@@ -93,8 +93,8 @@ static bool clock_is_right(void *arg)
     struct watch *watch = arg;
     for (unsigned i = 0; i < watch->cluster->n; i++) {
         const struct node *node = &watch->cluster->nodes[i];
-        const struct replica *replica = node->up ? node->replica : NULL;
-        if (replica == NULL || !replica_running(replica) || replica->seen_state != RAFT_LEADER) {
+        const struct replica *replica = node->up ? node->replica : nullptr;
+        if (replica == nullptr || !replica_running(replica) || replica->seen_state != RAFT_LEADER) {
             continue;
         }
         const struct clock *clock = &replica->clock;
@@ -325,5 +325,5 @@ int main(void)
         cmocka_unit_test(quiet_cluster_ticks_each_minute_and_a_busy_one_each_second),
         cmocka_unit_test(every_member_soon_knows_that_the_leaders_disk_is_full),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -22,7 +22,7 @@ static void log_print(void *data, const char *line, size_t len)
 {
     struct node *node = data;
     const char *watch = node->cluster->watch;
-    if (watch != NULL && memmem(line, len, watch, strlen(watch)) != NULL) {
+    if (watch != nullptr && memmem(line, len, watch, strlen(watch)) != nullptr) {
         node->watched++;
         (void)snprintf(node->watched_line, sizeof node->watched_line, "%.*s", (int)len, line);
     }
@@ -94,7 +94,7 @@ static void on_skipped(void *arg)
 void cluster_open(struct cluster *cluster, unsigned n, uint64_t seed)
 {
     *cluster = (struct cluster){.n = n, .founders = n, .segment_bytes = 1024u * 1024u};
-    cluster->verbose = getenv("CLUSTER_VERBOSE") != NULL;
+    cluster->verbose = getenv("CLUSTER_VERBOSE") != nullptr;
     cluster->states = calloc(CLUSTER_STATES, sizeof cluster->states[0]);
     assert_non_null(cluster->states);
     sim_world_open(&cluster->world, seed);
@@ -149,7 +149,7 @@ static enum error start_replica(struct node *node, struct error_text *text)
         .listen_host = node->sim->name,
         .listen_port = CLUSTER_RAFT_PORT,
         .advertise_http = "elsewhere:80",
-        .cluster_key = {.base = cluster->cluster_key, .len = cluster->cluster_key == NULL ? 0 : 32},
+        .cluster_key = {.base = cluster->cluster_key, .len = cluster->cluster_key == nullptr ? 0 : 32},
         .election_timeout_ms = CLUSTER_ELECTION_MS,
         .heartbeat_ms = 50,
         .commit_timeout_ms = CLUSTER_COMMIT_MS,
@@ -244,29 +244,29 @@ void node_kill(struct node *node, enum sim_death death)
 {
     assert_true(node->up);
     sim_node_kill_begin(node->sim, death);
-    if (node->replica != NULL) {
+    if (node->replica != nullptr) {
         replica_crash(node->replica);
     }
-    if (node->storage != NULL) {
+    if (node->storage != nullptr) {
         storage_crash(node->storage);
     }
     sim_node_kill_end(node->sim);
-    node->replica = NULL;
-    node->storage = NULL;
+    node->replica = nullptr;
+    node->storage = nullptr;
     node->up = false;
 }
 
 static void on_storage_closed(void *arg)
 {
     struct node *node = arg;
-    node->storage = NULL;
+    node->storage = nullptr;
     node->closed = true;
 }
 
 static void on_replica_closed(void *arg)
 {
     struct node *node = arg;
-    node->replica = NULL;
+    node->replica = nullptr;
     storage_close(node->storage, true, on_storage_closed, node);
 }
 
@@ -285,13 +285,13 @@ uint64_t cluster_now_ms(const struct cluster *cluster)
 /* Returns the event that sim_step will run next. An event of a paused node is delayed until the pause ends. */
 static const struct sim_event *next_event(const struct sim_world *world)
 {
-    const struct sim_event *next = NULL;
+    const struct sim_event *next = nullptr;
     uint64_t next_ns = 0;
     for (size_t i = 0; i < world->n_events; i++) {
         const struct sim_event *event = world->heap[i];
-        bool waits = event->node != NULL && event->node->busy_until > event->at_ns;
+        bool waits = event->node != nullptr && event->node->busy_until > event->at_ns;
         uint64_t at_ns = waits ? event->node->busy_until : event->at_ns;
-        if (next == NULL || at_ns < next_ns || (at_ns == next_ns && event->number < next->number)) {
+        if (next == nullptr || at_ns < next_ns || (at_ns == next_ns && event->number < next->number)) {
             next = event;
             next_ns = at_ns;
         }
@@ -306,9 +306,9 @@ static void enter_next(const struct cluster *cluster)
     for (unsigned i = 1; i < cluster->n; i++) {
         equal = equal && cluster->nodes[i].rules_newest == cluster->nodes[0].rules_newest;
     }
-    const struct sim_event *next = equal ? NULL : next_event(&cluster->world);
+    const struct sim_event *next = equal ? nullptr : next_event(&cluster->world);
     for (unsigned i = 0; i < cluster->n; i++) {
-        if (equal || (next != NULL && next->node == cluster->nodes[i].sim)) {
+        if (equal || (next != nullptr && next->node == cluster->nodes[i].sim)) {
             node_enter(&cluster->nodes[i]);
         }
     }
@@ -351,7 +351,7 @@ void cluster_run(struct cluster *cluster, uint64_t ms)
 struct replica_status node_status(struct node *node)
 {
     struct replica_status status = {0};
-    if (node->up && node->replica != NULL && !node->sim->doomed) {
+    if (node->up && node->replica != nullptr && !node->sim->doomed) {
         node_enter(node);
         replica_status(node->replica, &status);
     }
@@ -360,7 +360,7 @@ struct replica_status node_status(struct node *node)
 
 static struct node *find_leader(struct cluster *cluster)
 {
-    struct node *leader = NULL;
+    struct node *leader = nullptr;
     uint64_t term = 0;
     for (unsigned i = 0; i < cluster->n; i++) {
         struct node *node = &cluster->nodes[i];
@@ -375,7 +375,7 @@ static struct node *find_leader(struct cluster *cluster)
 
 static bool has_leader(void *arg)
 {
-    return find_leader(arg) != NULL;
+    return find_leader(arg) != nullptr;
 }
 
 struct node *cluster_wait_leader(struct cluster *cluster)
@@ -391,7 +391,7 @@ struct node *cluster_other(struct cluster *cluster, const struct node *not_this)
             return &cluster->nodes[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct applied_wait {
@@ -526,9 +526,9 @@ void ask_transfer(struct node *node, struct ask *ask, const char *to)
 {
     memset(ask, 0, sizeof *ask);
     ask_begin(node, ask);
-    (void)snprintf(ask->schedule, sizeof ask->schedule, "%s", to == NULL ? "" : to);
+    (void)snprintf(ask->schedule, sizeof ask->schedule, "%s", to == nullptr ? "" : to);
     ask->operation.command = (struct command){
-        .kind = COMMAND_TRANSFER, .transfer = {.to = to == NULL ? (struct slice){0} : slice_of(ask->schedule)}};
+        .kind = COMMAND_TRANSFER, .transfer = {.to = to == nullptr ? (struct slice){0} : slice_of(ask->schedule)}};
     node_enter(node);
     replica_submit(node->replica, &ask->operation);
 }

@@ -98,15 +98,15 @@ static void heap_gives_the_smallest(void **state)
             min_heap_remove(&heap, &thing->node);
             thing->is_in = false;
         }
-        const struct thing *least = NULL;
+        const struct thing *least = nullptr;
         size_t n = 0;
         for (unsigned i = 0; i < THINGS; i++) {
             n += things[i].is_in;
-            least = things[i].is_in && (least == NULL || things[i].node.key < least->node.key) ? &things[i] : least;
+            least = things[i].is_in && (least == nullptr || things[i].node.key < least->node.key) ? &things[i] : least;
         }
         assert_int_equal(heap.n, n);
-        assert_true((min_heap_first(&heap) == NULL) == (least == NULL));
-        assert_true(least == NULL || min_heap_first(&heap)->key == least->node.key);
+        assert_true((min_heap_first(&heap) == nullptr) == (least == nullptr));
+        assert_true(least == nullptr || min_heap_first(&heap)->key == least->node.key);
         assert_true(heap.n < 16 || heap.capacity <= 4 * heap.n);
     }
     min_heap_close(&heap);
@@ -134,7 +134,7 @@ static void hash_finds_all_with_one_hash(void **state)
         thing->is_in = !thing->is_in;
         size_t found = 0;
         size_t n = 0;
-        for (struct hashed_link *link = hashed_first(&hashed, hash); link != NULL; link = hashed_next(link)) {
+        for (struct hashed_link *link = hashed_first(&hashed, hash); link != nullptr; link = hashed_next(link)) {
             const struct thing *each = OWNER_OF(link, struct thing, hashed);
             assert_true(each->is_in && (size_t)(each - things) % 7 == which % 7);
             found++;
@@ -156,5 +156,5 @@ int main(void)
         cmocka_unit_test(heap_gives_the_smallest),
         cmocka_unit_test(hash_finds_all_with_one_hash),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

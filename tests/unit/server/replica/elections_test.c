@@ -181,5 +181,5 @@ int main(void)
         cmocka_unit_test(cut_links_do_not_depose_a_living_leader),
         cmocka_unit_test(single_member_stops_and_answers_what_was_pending),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

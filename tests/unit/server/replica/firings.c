@@ -102,7 +102,7 @@ void request_acquire(struct node *node, struct request *request, struct acquire_
     acquire.holder = acquire.idempotency_key = slice_of(request->ask.key);
     acquire.has_ttl = true;
     acquire.ttl_ms = 600000;
-    if (acquire.declaration != NULL) {
+    if (acquire.declaration != nullptr) {
         request->declaration = *acquire.declaration;
         acquire.declaration = &request->declaration;
     }

@@ -21,8 +21,8 @@ bool __real_feature_version_may_serve(const struct replica *replica);
 bool __wrap_feature_version_may_serve(const struct replica *replica);
 bool __wrap_feature_version_may_serve(const struct replica *replica)
 {
-    bool is_old = has_old_nodes && (upgraded == NULL || upgraded->replica != replica);
-    return is_old ? replica->table != NULL : __real_feature_version_may_serve(replica);
+    bool is_old = has_old_nodes && (upgraded == nullptr || upgraded->replica != replica);
+    return is_old ? replica->table != nullptr : __real_feature_version_may_serve(replica);
 }
 
 static bool awaits_member; /* the leader can't raise the version in the usual way, as if a member had sent no hello */
@@ -37,7 +37,7 @@ uint32_t __wrap_feature_version_due(struct replica *replica, uint32_t proposed)
 static struct node *open_held_back(struct cluster *cluster, uint64_t seed, bool is_old)
 {
     has_old_nodes = is_old;
-    upgraded = NULL;
+    upgraded = nullptr;
     awaits_member = true;
     return asks_begin(cluster, 3, seed);
 }
@@ -121,5 +121,5 @@ int main(void)
         cmocka_unit_test(a_follower_serves_only_after_an_old_leader_has_raised_the_version),
         cmocka_unit_test(a_new_leader_raises_an_old_table_and_keeps_its_locks),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

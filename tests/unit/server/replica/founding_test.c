@@ -90,7 +90,7 @@ static void expect_result(const struct founding *founding, struct list list)
 static void expect_sentence(struct founding *founding, const char *part)
 {
     const char *sentence = founding_waiting(founding);
-    if (strstr(sentence, part) == NULL) {
+    if (strstr(sentence, part) == nullptr) {
         fail_msg("\"%s\" doesn't say \"%s\"", sentence, part);
     }
 }
@@ -399,7 +399,7 @@ static void test_founders_come_back_from_their_bytes(void **state)
         assert_memory_equal(decoded[i].incarnation, incarnation_of((unsigned)i + 1), 16);
     }
     buffer_clear(&bytes);
-    founding_encode_founders(NULL, 0, &bytes); /* "no founder" */
+    founding_encode_founders(nullptr, 0, &bytes); /* "no founder" */
     assert_int_equal(founding_decode_founders(buffer_slice(&bytes), &arena, &decoded, &n_decoded), ERROR_NONE);
     assert_int_equal(n_decoded, 0);
     assert_non_null(decoded); /* NULL would mean that the node has not bootstrapped */
@@ -436,7 +436,7 @@ static void test_bytes_that_are_no_founders_are_refused(void **state)
         {7, 0x80},           /* length of the first name */
         {9, '3'},  {9, '2'}, /* names out of order, or one twice */
     };
-    for (size_t i = 0; i < sizeof changes / sizeof changes[0]; i++) {
+    for (size_t i = 0; i < _Countof(changes); i++) {
         uint8_t before = bytes.base[changes[i].at];
         bytes.base[changes[i].at] = changes[i].byte;
         assert_int_equal(decode(buffer_slice(&bytes), &arena, &decoded, &n_decoded), ERROR_INVALID);
@@ -457,7 +457,7 @@ static void test_reply_is_empty_or_the_list_or_no_founder(void **state)
     struct frame_member founders[3];
     struct frame_founding_answer answer;
     founders_make(founders, (const unsigned[]){0, 1, 2});
-    founding_reply(slice_of(spec), "n1", incarnation_of(1), NULL, 0, true, &answer);
+    founding_reply(slice_of(spec), "n1", incarnation_of(1), nullptr, 0, true, &answer);
     assert_int_equal(answer.state, FOUNDING_EMPTY);
     assert_int_equal(answer.n_founders, 0);
     assert_true(slice_equal(answer.spec, slice_of(spec)));
@@ -486,7 +486,7 @@ static void test_three_empty_nodes_reach_one_list(void **state)
             if (other == i) {
                 continue;
             }
-            const struct frame_member *founders = NULL;
+            const struct frame_member *founders = nullptr;
             size_t n_founders = 0;
             struct frame_founding_answer answer;
             bool empty = founding_verdict(foundings[other]) != FOUNDING_DECIDED;
@@ -534,5 +534,5 @@ int main(void)
         cmocka_unit_test(test_reply_is_empty_or_the_list_or_no_founder),
         cmocka_unit_test(test_three_empty_nodes_reach_one_list),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -96,7 +96,7 @@ static void renew(struct rig *rig, struct node *via, unsigned times)
 static enum outcome_code transfer(struct rig *rig, struct node *via, const struct node *to)
 {
     struct ask ask;
-    ask_transfer(via, &ask, to == NULL ? NULL : to->sim->name);
+    ask_transfer(via, &ask, to == nullptr ? nullptr : to->sim->name);
     return decided(rig, &ask);
 }
 
@@ -317,7 +317,7 @@ static void candidate_with_a_stale_log_does_not_keep_a_voter_from_campaigning(vo
         node_kill(rig.leader, SIM_KILLED);
         node_start(stale);
         cluster_run(&rig.cluster, 100);
-        for (unsigned round = 0; round < 20 && node_status(stale).leader == NULL; round++) {
+        for (unsigned round = 0; round < 20 && node_status(stale).leader == nullptr; round++) {
             ask_for_vote_in_next_term(voter, stale);
             cluster_run(&rig.cluster, CLUSTER_ELECTION_MS - 10);
         }
@@ -379,11 +379,11 @@ static void transfer_goes_only_to_a_voter_with_space(void **state)
         fill(rig.others[full]);
         cluster_run(&rig.cluster, NOTICE_MS);
         assert_int_equal(transfer(&rig, healthy, rig.others[full]), OUTCOME_WOULD_LOSE_QUORUM);
-        assert_int_equal(transfer(&rig, healthy, NULL), OUTCOME_DONE);
+        assert_int_equal(transfer(&rig, healthy, nullptr), OUTCOME_DONE);
         assert_settles_on(&rig, healthy, term, 1);
         fill(rig.leader);
         cluster_run(&rig.cluster, NOTICE_MS);
-        assert_int_equal(transfer(&rig, healthy, NULL), OUTCOME_WOULD_LOSE_QUORUM);
+        assert_int_equal(transfer(&rig, healthy, nullptr), OUTCOME_WOULD_LOSE_QUORUM);
         empty(rig.leader);
         cluster_run(&rig.cluster, NOTICE_MS);
         assert_int_equal(transfer(&rig, healthy, rig.leader), OUTCOME_DONE);
@@ -483,5 +483,5 @@ int main(void)
         cmocka_unit_test(follower_compacts_its_log_for_a_snapshot),
         cmocka_unit_test(follower_that_cannot_make_room_waits_for_it),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -234,7 +234,7 @@ static void call_nothing_after_close(void **state)
         node_stop(node);
         cluster_run(&cluster, 1);
         struct ask ask;
-        if (node->replica != NULL && !node->closed) {
+        if (node->replica != nullptr && !node->closed) {
             ask_acquire(node, &ask, "late", "agent", 60000);
         }
         cluster_wait(&cluster, 5000, is_down, node, "the end of the process");
@@ -259,5 +259,5 @@ int main(void)
         cmocka_unit_test(call_transfer_no_proposal_until_it_ends),
         cmocka_unit_test(call_nothing_after_close),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -45,7 +45,7 @@ static bool is_down(void *arg)
 static bool is_running(void *arg)
 {
     struct node *node = arg;
-    return node->replica != NULL && replica_running(node->replica);
+    return node->replica != nullptr && replica_running(node->replica);
 }
 
 static bool has_stored_all(void *arg)
@@ -180,7 +180,7 @@ static void contract_start_ticks_every_10_ms(void **state)
 static bool is_appending(void *arg)
 {
     const struct node *node = arg;
-    return node->replica->side.appends != NULL;
+    return node->replica->side.appends != nullptr;
 }
 
 static void contract_append_is_canceled_while_closing_only(void **state)
@@ -543,5 +543,5 @@ int main(void)
         cmocka_unit_test(contract_recover_and_bootstrap_are_unused),
         cmocka_unit_test(contract_close_cancels_everything_and_calls_back_once),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -39,10 +39,10 @@ static struct survivors survivors_of(struct cluster *cluster, const struct node 
     for (uint64_t id = 1; id <= 3; id++) {
         struct node *node = watch_node(cluster, id);
         if (node != dead) {
-            *(survivors.first == NULL ? &survivors.first : &survivors.second) = node;
+            *(survivors.first == nullptr ? &survivors.first : &survivors.second) = node;
         }
     }
-    CHECK(survivors.first != NULL && survivors.second != NULL);
+    CHECK(survivors.first != nullptr && survivors.second != nullptr);
     return survivors;
 }
 
@@ -91,11 +91,11 @@ static void election_silent_candidate_waits_4_ms_and_the_first_one_wins(void **s
         assert_null(watch_find(FRAME_REQUEST_VOTE, first, begin));
         cluster_run(&cluster, 200);
         const struct watch_frame *asked = watch_find(FRAME_REQUEST_VOTE, first, begin);
-        if (asked != NULL) {
+        if (asked != nullptr) {
             assert_true(asked->pre_vote);
             soon += is_soon(asked->at_ns - silent_ns, 4);
         }
-        unrivalled += asked != NULL && watch_find(FRAME_REQUEST_VOTE, second, begin) == NULL;
+        unrivalled += asked != nullptr && watch_find(FRAME_REQUEST_VOTE, second, begin) == nullptr;
         led += leads(alive.first) || leads(alive.second);
         close_three(&cluster);
     }
@@ -311,5 +311,5 @@ int main(void)
         cmocka_unit_test(leaving_transfers_to_a_caught_up_voter_only),
         cmocka_unit_test(leaving_submits_nothing_more),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

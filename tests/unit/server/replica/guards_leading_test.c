@@ -121,7 +121,7 @@ static bool install_is_usable(struct rig *leader)
     rig_put_done(&follower);
     rig_receive_append(&follower,
                        (struct rig_append_entries){.from = 1, .term = 2, .prev = 12, .prev_term = 2, .commit = 12});
-    bool usable = follower.fatal == NULL;
+    bool usable = follower.fatal == nullptr;
     rig_close(&follower);
     return usable;
 }
@@ -341,5 +341,5 @@ int main(void)
         cmocka_unit_test(guard_18_each_entry_is_sent_once),
         cmocka_unit_test(guard_18_lost_entries_are_sent_again),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -84,7 +84,7 @@ static void guard_11_busy_while_applied_is_not_the_commit_index(void **state)
 /* Entry 6 is applied, and not on the disk. */
 static void apply_before_persisting(struct rig *rig, unsigned off)
 {
-    const struct rig_item item = {2, 6, NULL};
+    const struct rig_item item = {2, 6, nullptr};
     open_follower(rig, off);
     want_snapshot(rig);
     rig_receive_append(rig, (struct rig_append_entries){2, 2, 5, 2, 6, &item, 1});
@@ -114,7 +114,7 @@ static void guard_11_busy_while_applied_entries_are_not_stored(void **state)
 /* Entry 7 comes, committed, before entry 6 is on the disk. */
 static bool snapshot_is_taken_under_load(unsigned off)
 {
-    const struct rig_item items[] = {{2, 6, NULL}, {2, 7, NULL}};
+    const struct rig_item items[] = {{2, 6, nullptr}, {2, 7, nullptr}};
     struct rig rig;
     open_follower(&rig, off);
     rig.guards.waits_for_disk = true;
@@ -137,7 +137,7 @@ static void guard_17_nothing_unstored_is_applied_while_a_snapshot_waits(void **s
  * overwrites the newest change, and announces a commit index of only 2. */
 static void replace_the_last_change(struct rig *rig, unsigned off)
 {
-    const struct rig_item item = {3, 5, NULL};
+    const struct rig_item item = {3, 5, nullptr};
     rig_open(rig, 1, off);
     rig_found(rig, "vvv");
     rig_disk_entry(rig, (struct rig_item){.term = 2, .value = 2});
@@ -176,7 +176,7 @@ static void guard_11_busy_until_the_newest_change_is_applied(void **state)
 /* The log on the disk is one entry ahead of what libraft counts. */
 static void append_with_a_skew(struct rig *rig, unsigned off)
 {
-    const struct rig_item item = {2, 6, NULL};
+    const struct rig_item item = {2, 6, nullptr};
     open_follower(rig, off);
     rig->skew = 1;
     rig_receive_append(rig, (struct rig_append_entries){2, 2, 5, 2, 5, &item, 1});
@@ -213,7 +213,7 @@ static void open_with_short_log(struct rig *rig, unsigned off)
 
 static void receive_11(struct rig *rig)
 {
-    const struct rig_item item = {2, 11, NULL};
+    const struct rig_item item = {2, 11, nullptr};
     rig_receive_append(rig, (struct rig_append_entries){2, 2, 10, 2, 11, &item, 1});
 }
 
@@ -356,10 +356,10 @@ static bool is_sole_voter(const char *members, const char *snapshot_members)
 {
     struct rig rig;
     rig_open(&rig, 1, 0);
-    rig_found(&rig, members == NULL ? "vv" : members);
-    if (snapshot_members != NULL) {
+    rig_found(&rig, members == nullptr ? "vv" : members);
+    if (snapshot_members != nullptr) {
         rig_disk_snapshot(&rig, 1, 1, snapshot_members);
-        if (members == NULL) {
+        if (members == nullptr) {
             rig_disk_cut(&rig, 2);
         }
     }
@@ -374,12 +374,12 @@ static bool is_sole_voter(const char *members, const char *snapshot_members)
 static void guard_14_only_the_newest_configuration_counts(void **state)
 {
     (void)state;
-    assert_true(is_sole_voter("v", NULL));
-    assert_true(is_sole_voter("vsp", NULL));
-    assert_false(is_sole_voter("vv", NULL));
-    assert_false(is_sole_voter("sv", NULL));
-    assert_true(is_sole_voter(NULL, "vs"));
-    assert_false(is_sole_voter(NULL, "vv"));
+    assert_true(is_sole_voter("v", nullptr));
+    assert_true(is_sole_voter("vsp", nullptr));
+    assert_false(is_sole_voter("vv", nullptr));
+    assert_false(is_sole_voter("sv", nullptr));
+    assert_true(is_sole_voter(nullptr, "vs"));
+    assert_false(is_sole_voter(nullptr, "vv"));
     assert_false(is_sole_voter("vv", "v")); /* the configuration in the log overrides the snapshot's */
 }
 
@@ -403,7 +403,7 @@ static void version_check_knows_the_layout(void **state)
     fresh.trail.offset = 1; /* simulates another struct layout */
     assert_false(guards_layout_known(&fresh));
     fresh.trail.offset = 0;
-    raft_close(&fresh, NULL);
+    raft_close(&fresh, nullptr);
     rig.close(&rig.io);
     rig_close(&rig);
 }
@@ -424,5 +424,5 @@ int main(void)
         cmocka_unit_test(guard_15_log_that_agrees_is_kept),
         cmocka_unit_test(version_check_knows_the_layout),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

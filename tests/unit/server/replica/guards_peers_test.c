@@ -144,7 +144,7 @@ static raft_term term_after_late_pre_vote(unsigned off, size_t byte)
 {
     struct rig rig;
     open_follower(&rig, off);
-    char *pages = mmap(NULL, 1u << 18, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    char *pages = mmap(nullptr, 1u << 18, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     assert_ptr_not_equal(pages, MAP_FAILED);
     char *place = (char *)((((uintptr_t)pages + 0xffff) & ~(uintptr_t)0xffff) + (byte << 8));
     char *kept = rig.raft.follower_state.current_leader.address;
@@ -203,7 +203,7 @@ static struct rig *find_leader(struct rig *a, struct rig *b, unsigned ms)
             return a->raft.state == RAFT_LEADER ? a : b;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Returns the elected leader, or 0, when server 1 has the higher term, server 2 the longer log, and server 3 is
@@ -222,7 +222,7 @@ static raft_id leader_of_a_split(unsigned off)
     longer.disk.term = 3;
     rig_start(&longer);
     const struct rig *leader = find_leader(&ahead, &longer, 20000);
-    raft_id id = leader == NULL ? 0 : leader->id;
+    raft_id id = leader == nullptr ? 0 : leader->id;
     rig_close(&ahead);
     rig_close(&longer);
     return id;
@@ -274,8 +274,8 @@ static raft_id leader_after_promotion(unsigned off)
     struct rig standby;
     promote_and_crash(&voter, &standby, off);
     const struct rig *leader = find_leader(&voter, &standby, 20000);
-    raft_id id = leader == NULL ? 0 : leader->id;
-    if (leader != NULL) {
+    raft_id id = leader == nullptr ? 0 : leader->id;
+    if (leader != nullptr) {
         rig_converse(&voter, &standby);
         assert_string_equal(rig_members(&standby.raft.configuration), "vvv");
     } else {
@@ -348,5 +348,5 @@ int main(void)
         cmocka_unit_test(guard_16_promotion_standby_votes_like_the_voter_it_is),
         cmocka_unit_test(guard_16_standby_keeps_a_leader_that_it_hears),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -34,7 +34,7 @@ static void close_members(struct cluster *cluster)
 static bool is_running(void *arg)
 {
     struct node *node = arg;
-    return node->replica != NULL && replica_running(node->replica);
+    return node->replica != nullptr && replica_running(node->replica);
 }
 
 static bool has_taken(void *arg)
@@ -150,7 +150,7 @@ static void placed_held_install_ends_with_its_stream(void **state)
 static bool receives(void *arg)
 {
     const struct node *node = arg;
-    return node->replica != NULL && node->replica->receiving != NULL;
+    return node->replica != nullptr && node->replica->receiving != nullptr;
 }
 
 static unsigned transfers_begun(const struct node *leader, uint64_t to)
@@ -299,5 +299,5 @@ int main(void)
         cmocka_unit_test(placed_only_voter_starts_in_a_new_term),
         cmocka_unit_test(placed_load_drops_a_log_that_contradicts_the_snapshot),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -114,8 +114,8 @@ static void guard_01_looks_again_when_a_held_install_is_delivered(void **state)
 
 static void receive_from_the_beginning(struct rig *rig, unsigned off)
 {
-    const struct rig_item items[] = {{1, 0, "vvv"}, {2, 2, NULL}, {2, 3, NULL}, {2, 4, NULL},
-                                     {2, 5, NULL},  {3, 6, NULL}, {3, 7, NULL}};
+    const struct rig_item items[] = {{1, 0, "vvv"}, {2, 2, nullptr}, {2, 3, nullptr}, {2, 4, nullptr},
+                                     {2, 5, nullptr},  {3, 6, nullptr}, {3, 7, nullptr}};
     open_behind_snapshot(rig, off);
     rig_receive_append(rig, (struct rig_append_entries){.from = 2, .term = 3, .commit = 5, .items = items, .n = 7});
 }
@@ -147,7 +147,7 @@ static void guard_02_entries_below_the_snapshot_are_cut(void **state)
 static struct raft_append_entries_result reply_to_old_probe(unsigned off, unsigned n_entries)
 {
     struct rig rig;
-    const struct rig_item item = {2, 4, NULL};
+    const struct rig_item item = {2, 4, nullptr};
     open_behind_snapshot(&rig, off);
     rig_receive_append(&rig, (struct rig_append_entries){2, 3, 3, 2, 3, &item, n_entries});
     struct raft_append_entries_result result = rig_newest(&rig, RAFT_APPEND_ENTRIES_RESULT)->append_entries_result;
@@ -179,7 +179,7 @@ static void guard_02_another_term_at_the_snapshot_ends_the_process(void **state)
 {
     (void)state;
     struct rig rig;
-    const struct rig_item items[] = {{3, 5, NULL}, {3, 6, NULL}};
+    const struct rig_item items[] = {{3, 5, nullptr}, {3, 6, nullptr}};
     open_behind_snapshot(&rig, 0);
     rig_receive_append(&rig, (struct rig_append_entries){2, 3, 4, 2, 5, items, 2});
     assert_non_null(rig.fatal);
@@ -349,10 +349,10 @@ static void guard_05_clamp_commit_index_never_falls(void **state)
 static void asserted_only_malformed_append_entries_is_dropped(void **state)
 {
     (void)state;
-    const struct rig_item item = {3, 6, NULL};
-    const struct rig_item no_term = {0, 6, NULL};
-    const struct rig_item later_term = {4, 6, NULL};
-    const struct rig_item falling[] = {{3, 6, NULL}, {2, 7, NULL}};
+    const struct rig_item item = {3, 6, nullptr};
+    const struct rig_item no_term = {0, 6, nullptr};
+    const struct rig_item later_term = {4, 6, nullptr};
+    const struct rig_item falling[] = {{3, 6, nullptr}, {2, 7, nullptr}};
     const struct rig_append_entries malformed[] = {
         {2, 3, 5, 0, 5, &item, 1},       /* an index without a term */
         {2, 3, 0, 2, 5, &item, 1},       /* a term without an index */
@@ -365,7 +365,7 @@ static void asserted_only_malformed_append_entries_is_dropped(void **state)
     struct rig rig;
     open_follower(&rig, 0);
     long before = rig_blocks();
-    for (size_t i = 0; i < sizeof malformed / sizeof malformed[0]; i++) {
+    for (size_t i = 0; i < _Countof(malformed); i++) {
         rig_receive_append(&rig, malformed[i]);
         assert_null(rig.fatal);
         assert_int_equal(rig.n_letters, 0);
@@ -381,7 +381,7 @@ static void receive_one(struct rig *rig, int type, const void *payload, size_t l
                                    .append_entries = {.term = 3, .prev_log_index = 5, .prev_log_term = 2}};
     struct raft_entry *entry = raft_calloc(1, sizeof *entry);
     uint8_t *batch = raft_malloc(len + 1);
-    CHECK(entry != NULL && batch != NULL);
+    CHECK(entry != nullptr && batch != nullptr);
     memcpy(batch, payload, len);
     *entry = (struct raft_entry){.term = 3, .type = (enum raft_entry_type)type, .batch = batch};
     entry->buf = (struct raft_buffer){.base = batch, .len = len};
@@ -437,7 +437,7 @@ static void asserted_only_second_leader_of_a_term_is_not_believed(void **state)
 static void asserted_only_contradiction_of_a_committed_entry_ends_the_process(void **state)
 {
     (void)state;
-    const struct rig_item item = {3, 5, NULL};
+    const struct rig_item item = {3, 5, nullptr};
     struct rig rig;
     open_follower(&rig, 0);
     rig_receive_append(&rig, (struct rig_append_entries){2, 3, 4, 2, 5, &item, 1});
@@ -469,5 +469,5 @@ int main(void)
         cmocka_unit_test(asserted_only_second_leader_of_a_term_is_not_believed),
         cmocka_unit_test(asserted_only_contradiction_of_a_committed_entry_ends_the_process),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -88,8 +88,8 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *vote, struct ra
 {
     struct rig *rig = io->impl;
     struct rig_disk *disk = &rig->disk;
-    *snapshot = disk->snapshot.index == 0 ? NULL : rig_snapshot_new(&disk->snapshot);
-    struct raft_entry *loaded = disk->n == 0 ? NULL : raft_calloc(disk->n, sizeof *loaded);
+    *snapshot = disk->snapshot.index == 0 ? nullptr : rig_snapshot_new(&disk->snapshot);
+    struct raft_entry *loaded = disk->n == 0 ? nullptr : raft_calloc(disk->n, sizeof *loaded);
     for (size_t i = 0; i < disk->n; i++) {
         const struct rig_entry *entry = &disk->entries[i];
         loaded[i] = (struct raft_entry){.term = entry->term, .type = entry->type};
@@ -99,7 +99,7 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *vote, struct ra
     struct guards_log log = {
         .snapshot_index = disk->snapshot.index,
         .snapshot_term = disk->snapshot.term,
-        .snapshot_configuration = *snapshot == NULL ? NULL : &(*snapshot)->configuration,
+        .snapshot_configuration = *snapshot == nullptr ? nullptr : &(*snapshot)->configuration,
         .start_index = disk->first,
         .entries = loaded,
         .n_entries = disk->n,
@@ -109,7 +109,7 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *vote, struct ra
             raft_free(loaded[i].buf.base);
         }
         raft_free(loaded);
-        loaded = NULL;
+        loaded = nullptr;
         rig_disk_truncate(disk, 0);
         disk->first = log.start_index;
     }
@@ -183,7 +183,7 @@ static int io_append(struct raft_io *io, struct raft_io_append *request, const s
 {
     struct rig *rig = io->impl;
     struct rig_append *append = calloc(1, sizeof *append);
-    assert_true(append != NULL && n <= RIG_ENTRIES && rig->n_appends < RIG_REQUESTS);
+    assert_true(append != nullptr && n <= RIG_ENTRIES && rig->n_appends < RIG_REQUESTS);
     append->request = request;
     append->done = cb;
     append->first = rig->next_index + rig->skew;
@@ -245,14 +245,14 @@ void rig_copy_entries(struct raft_append_entries *append)
     for (unsigned i = 0; i < n; i++) {
         bytes += from[i].buf.len;
     }
-    append->entries = NULL;
+    append->entries = nullptr;
     if (n == 0) {
         return;
     }
     uint8_t *at = raft_malloc(bytes);
     void *batch = at;
     append->entries = raft_calloc(n, sizeof *append->entries);
-    CHECK(at != NULL && append->entries != NULL);
+    CHECK(at != nullptr && append->entries != nullptr);
     for (unsigned i = 0; i < n; i++) {
         append->entries[i] = from[i];
         append->entries[i].buf.base = at;
@@ -275,7 +275,7 @@ static int io_send(struct raft_io *io, struct raft_io_send *request, const struc
                    raft_io_send_cb cb)
 {
     struct rig *rig = io->impl;
-    if (rig->close != NULL) {
+    if (rig->close != nullptr) {
         return RAFT_CANCELED;
     }
     assert_true(rig->n_sends < RIG_LETTERS && rig->n_letters < RIG_LETTERS);
@@ -300,7 +300,7 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void *
 {
     struct rig *rig = fsm->data;
     uint64_t value = bytes_get_u64(buf->base);
-    *result = NULL;
+    *result = nullptr;
     rig->state.index = raft_last_applied(&rig->raft) + 1;
     rig->state.sum = rig->state.sum * 31 + value;
     assert_true(rig->state.index < RIG_ENTRIES);
@@ -311,7 +311,7 @@ static int fsm_apply(struct raft_fsm *fsm, const struct raft_buffer *buf, void *
 static int fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], unsigned *n_bufs)
 {
     struct rig *rig = fsm->data;
-    if (guards_snapshot_busy(&rig->guards) != NULL) {
+    if (guards_snapshot_busy(&rig->guards) != nullptr) {
         return RAFT_BUSY;
     }
     raft_set_snapshot_threshold(&rig->raft, RIG_NEVER);
@@ -406,8 +406,8 @@ void rig_append_free(struct rig_append *append)
 
 void rig_crash(struct rig *rig)
 {
-    rig->close = NULL;
-    raft_close(&rig->raft, NULL);
+    rig->close = nullptr;
+    raft_close(&rig->raft, nullptr);
     rig_answer_gets(rig);
     for (unsigned i = 0; i < rig->n_appends; i++) {
         rig->appends[i]->done(rig->appends[i]->request, RAFT_CANCELED);
@@ -421,7 +421,7 @@ void rig_crash(struct rig *rig)
     rig_settle(rig);
     guards_close(&rig->guards);
     rig->close(&rig->io);
-    rig->close = NULL;
+    rig->close = nullptr;
     rig_drop(rig, 0);
     rig->open = false;
 }
@@ -434,5 +434,5 @@ void rig_close(struct rig *rig)
     rig_disk_truncate(&rig->disk, 0);
     free(rig->disk.snapshot.configuration.bytes);
     free(rig->put.configuration.bytes);
-    rig->disk.snapshot.configuration.bytes = rig->put.configuration.bytes = NULL;
+    rig->disk.snapshot.configuration.bytes = rig->put.configuration.bytes = nullptr;
 }

@@ -30,7 +30,7 @@ static void *heap_malloc(void *data, size_t size)
 static void heap_free(void *data, void *block)
 {
     (void)data;
-    blocks -= block != NULL;
+    blocks -= block != nullptr;
     free(block);
 }
 
@@ -44,7 +44,7 @@ static void *heap_calloc(void *data, size_t n, size_t size)
 static void *heap_realloc(void *data, void *block, size_t size)
 {
     (void)data;
-    blocks += block == NULL;
+    blocks += block == nullptr;
     return realloc(block, size);
 }
 
@@ -73,7 +73,7 @@ static void *paged_malloc(void *data, size_t size)
     const size_t page = (size_t)sysconf(_SC_PAGESIZE);
     const size_t padded = (size + sizeof size - 1) / sizeof size * sizeof size;
     const size_t usable = (padded / page + 1) * page;
-    uint8_t *pages = mmap(NULL, usable + page, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    uint8_t *pages = mmap(nullptr, usable + page, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
     CHECK(pages != MAP_FAILED && mprotect(pages + usable, page, PROT_NONE) == 0);
     uint8_t *block = pages + usable - padded;
     memcpy(block - sizeof size, &size, sizeof size);
@@ -84,7 +84,7 @@ static void *paged_malloc(void *data, size_t size)
 static void paged_free(void *data, void *block)
 {
     (void)data;
-    blocks -= block != NULL;
+    blocks -= block != nullptr;
 }
 
 static void *paged_calloc(void *data, size_t n, size_t size)
@@ -95,7 +95,7 @@ static void *paged_calloc(void *data, size_t n, size_t size)
 static void *paged_realloc(void *data, void *block, size_t size)
 {
     void *moved = paged_malloc(data, size);
-    if (block != NULL) {
+    if (block != nullptr) {
         size_t old_size;
         memcpy(&old_size, (uint8_t *)block - sizeof old_size, sizeof old_size);
         memcpy(moved, block, old_size < size ? old_size : size);
@@ -138,7 +138,7 @@ int rig_death_of(void (*run)(void))
         const struct rlimit no_core = {0, 0};
         (void)setrlimit(RLIMIT_CORE, &no_core);
         const int signals[] = {SIGSEGV, SIGBUS, SIGABRT, SIGILL, SIGFPE};
-        for (size_t i = 0; i < sizeof signals / sizeof signals[0]; i++) {
+        for (size_t i = 0; i < _Countof(signals); i++) {
             (void)signal(signals[i], SIG_DFL); /* the handlers of cmocka and the sanitizer would hide the signal */
         }
         has_guard_pages = true;
@@ -155,7 +155,7 @@ int rig_death_of(void (*run)(void))
 const char *rig_address(raft_id id)
 {
     static const char *addresses[] = {"n0", "n1", "n2", "n3", "n4", "n5", "n6", "n7", "n8", "n9"};
-    assert_true(id < sizeof addresses / sizeof addresses[0]);
+    assert_true(id < _Countof(addresses));
     return addresses[id];
 }
 
@@ -215,7 +215,7 @@ const char *rig_snapshot_members(const struct rig_snapshot *snapshot)
 struct rig_entry rig_entry_of(struct rig_item item)
 {
     struct rig_entry entry = {.type = RAFT_COMMAND, .len = 8};
-    if (item.members != NULL) {
+    if (item.members != nullptr) {
         entry = encode_members(item.members);
     } else {
         entry.bytes = malloc(8);

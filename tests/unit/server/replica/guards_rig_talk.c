@@ -29,7 +29,7 @@ void rig_persist(struct rig *rig)
         memmove(rig->appends, rig->appends + 1, --rig->n_appends * sizeof rig->appends[0]);
         for (unsigned i = 0; i < append->n; i++) {
             rig_disk_write(&rig->disk, append->first + i, append->entries[i]);
-            append->entries[i].bytes = NULL;
+            append->entries[i].bytes = nullptr;
         }
         append->done(append->request, 0);
         rig_append_free(append);
@@ -42,7 +42,7 @@ void rig_put_done(struct rig *rig)
     assert_true(rig->has_put);
     free(rig->disk.snapshot.configuration.bytes);
     rig->disk.snapshot = rig->put;
-    rig->put.configuration.bytes = NULL;
+    rig->put.configuration.bytes = nullptr;
     rig->has_put = false;
     if (rig->put_trailing == 0) {
         rig_disk_truncate(&rig->disk, 0);
@@ -73,7 +73,7 @@ static void receive(struct rig *rig, raft_id from, struct raft_message *message)
 {
     const struct raft_server *server = guards_server(&rig->raft, from);
     message->server_id = from;
-    message->server_address = server == NULL ? rig_address(from) : server->address;
+    message->server_address = server == nullptr ? rig_address(from) : server->address;
     guards_receive(&rig->guards, message);
     rig_settle(rig);
 }
@@ -132,7 +132,7 @@ const struct raft_message *rig_newest(const struct rig *rig, enum raft_message_t
         }
     }
     fail_msg("no letter of type %d waits", type);
-    return NULL;
+    return nullptr;
 }
 
 /* ---- messages made by the test ---- */
@@ -205,7 +205,7 @@ void rig_elect(struct rig *rig)
     }
     for (int pre_vote = 1; pre_vote >= 0; pre_vote--) {
         for (raft_id id = 1; id <= 3; id++) {
-            if (id != rig->id && guards_server(&rig->raft, id) != NULL && rig->raft.state == RAFT_CANDIDATE &&
+            if (id != rig->id && guards_server(&rig->raft, id) != nullptr && rig->raft.state == RAFT_CANDIDATE &&
                 rig->raft.candidate_state.in_pre_vote == (pre_vote == 1)) {
                 grant(rig, id, pre_vote == 1);
             }
@@ -224,23 +224,23 @@ void rig_elect(struct rig *rig)
 void rig_apply(struct rig *rig, uint64_t value)
 {
     struct raft_buffer buffer = {.base = raft_malloc(8), .len = 8};
-    assert_true(buffer.base != NULL && rig->n_applies < RIG_REQUESTS);
+    assert_true(buffer.base != nullptr && rig->n_applies < RIG_REQUESTS);
     bytes_put_u64(buffer.base, value);
-    assert_int_equal(raft_apply(&rig->raft, &rig->applies[rig->n_applies++], &buffer, 1, NULL), 0);
+    assert_int_equal(raft_apply(&rig->raft, &rig->applies[rig->n_applies++], &buffer, 1, nullptr), 0);
     rig_settle(rig);
 }
 
 void rig_add(struct rig *rig, raft_id id)
 {
     assert_null(rig->raft.legacy.change);
-    assert_int_equal(raft_add(&rig->raft, &rig->change, id, rig_address(id), NULL), 0);
+    assert_int_equal(raft_add(&rig->raft, &rig->change, id, rig_address(id), nullptr), 0);
     rig_settle(rig);
 }
 
 void rig_assign(struct rig *rig, raft_id id, int role)
 {
     assert_null(rig->raft.legacy.change);
-    assert_int_equal(raft_assign(&rig->raft, &rig->change, id, role, NULL), 0);
+    assert_int_equal(raft_assign(&rig->raft, &rig->change, id, role, nullptr), 0);
     rig_settle(rig);
 }
 

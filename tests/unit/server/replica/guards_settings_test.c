@@ -288,5 +288,5 @@ int main(void)
         cmocka_unit_test(setting_snapshot_is_due_by_the_bytes_of_segments),
         cmocka_unit_test(setting_snapshot_is_not_due_before_half_its_size),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -46,11 +46,11 @@ static void PRINTF_LIKE(1, 2) broken(const char *format, ...)
 static struct watch *find(const struct raft *raft)
 {
     for (size_t i = 0; i < WATCHES; i++) {
-        if (watches[i] != NULL && watches[i]->raft == raft && !watches[i]->closed) {
+        if (watches[i] != nullptr && watches[i]->raft == raft && !watches[i]->closed) {
             return watches[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static struct watch *of_io(const struct raft_io *io)
@@ -72,10 +72,10 @@ static void request_add(struct request one)
 static struct request request_take(const void *key)
 {
     struct request **link = &requests;
-    while (*link != NULL && (*link)->key != key) {
+    while (*link != nullptr && (*link)->key != key) {
         link = &(*link)->next;
     }
-    CHECK(*link != NULL);
+    CHECK(*link != nullptr);
     struct request *taken = *link;
     struct request one = *taken;
     *link = taken->next;
@@ -123,13 +123,13 @@ static void on_tick(struct raft_io *io)
 
 static void check_entries(const struct raft_append_entries *append)
 {
-    const uint8_t *batch = append->n_entries == 0 ? NULL : append->entries[0].batch;
-    const uint8_t *at = append->n_entries == 0 ? NULL : append->entries[0].buf.base; /* guard 2 may have cut some off */
+    const uint8_t *batch = append->n_entries == 0 ? nullptr : append->entries[0].batch;
+    const uint8_t *at = append->n_entries == 0 ? nullptr : append->entries[0].buf.base; /* guard 2 may have cut some off */
     if (at < batch) {
         broken("recv: the first payload isn't in the batch");
     }
     for (unsigned i = 0; i < append->n_entries; i++) {
-        if (batch == NULL || append->entries[i].batch != batch || append->entries[i].buf.base != at) {
+        if (batch == nullptr || append->entries[i].batch != batch || append->entries[i].buf.base != at) {
             broken("recv: the payloads are not in one shared batch");
         }
         at += append->entries[i].buf.len;
@@ -140,7 +140,7 @@ static void on_recv(struct raft_io *io, struct raft_message *message)
 {
     struct watch *watch = of_io(io);
     const struct raft_server *server = guards_server(watch->raft, message->server_id);
-    if (server == NULL || message->server_address == NULL || strcmp(server->address, message->server_address) != 0) {
+    if (server == nullptr || message->server_address == nullptr || strcmp(server->address, message->server_address) != 0) {
         broken("recv: id and address are not those of the configuration");
     }
     if (message->type == RAFT_APPEND_ENTRIES) {
@@ -192,7 +192,7 @@ static void on_put_done(struct raft_io_snapshot_put *put, int status)
 static void on_get_done(struct raft_io_snapshot_get *get, struct raft_snapshot *snapshot, int status)
 {
     struct request one = request_take(get);
-    if (status != 0 || snapshot == NULL || snapshot->n_bufs != 1) {
+    if (status != 0 || snapshot == nullptr || snapshot->n_bufs != 1) {
         broken("snapshot_get: failed with %d, or not one buffer", status);
     }
     one.watch->gets_closing += one.watch->closing;
@@ -233,18 +233,18 @@ static int io_load(struct raft_io *io, raft_term *term, raft_id *vote, struct ra
         return rv;
     }
     watch->loaded_entries = *n;
-    watch->loaded_snapshots = *snapshot != NULL;
+    watch->loaded_snapshots = *snapshot != nullptr;
     for (size_t i = 0; i < *n; i++) {
         const struct raft_entry *entry = &(*entries)[i];
         bool shared = i > 0 && entry->buf.base == (*entries)[i - 1].buf.base;
-        if (entry->batch != NULL || entry->buf.base == NULL || shared) {
+        if (entry->batch != nullptr || entry->buf.base == nullptr || shared) {
             broken("load: entry %zu has a batch, or no memory of its own", i);
         }
     }
-    if (*snapshot == NULL && (*start_index != 1 || *n == 0 || (*entries)[0].type != RAFT_CHANGE)) {
+    if (*snapshot == nullptr && (*start_index != 1 || *n == 0 || (*entries)[0].type != RAFT_CHANGE)) {
         broken("load: no snapshot, and the log doesn't begin with a RAFT_CHANGE at 1");
     }
-    if (*snapshot != NULL && (*snapshot)->n_bufs != 1) {
+    if (*snapshot != nullptr && (*snapshot)->n_bufs != 1) {
         broken("load: a snapshot of %u buffers", (*snapshot)->n_bufs);
     }
     return rv;
@@ -355,7 +355,7 @@ static void io_close(struct raft_io *io, raft_io_close_cb cb)
 static size_t count_batches(const struct batch *batch)
 {
     size_t n = 0;
-    for (; batch != NULL; batch = batch->next) {
+    for (; batch != nullptr; batch = batch->next) {
         n++;
     }
     return n;
@@ -423,14 +423,14 @@ static struct watch *watch_add(struct raft *raft)
     assert_non_null(watch);
     *watch = (struct watch){.raft = raft, .replica = raft->io->impl, .io = *raft->io, .fsm = *raft->fsm};
     for (size_t i = 0; i < WATCHES; i++) {
-        if (watches[i] == NULL || watches[i]->closed) {
+        if (watches[i] == nullptr || watches[i]->closed) {
             free(watches[i]);
             watches[i] = watch;
             return watch;
         }
     }
     fail_msg("too many processes");
-    return NULL;
+    return nullptr;
 }
 
 int __wrap_raft_start(struct raft *r)
@@ -463,8 +463,8 @@ int __wrap_raft_apply(struct raft *r, struct raft_apply *req, const struct raft_
 {
     struct watch *watch = find(r);
     assert_non_null(watch);
-    if (n != 1 || bufs[0].len == 0 || bufs[0].len % 8 != 0 || cb != NULL) {
-        broken("raft_apply: %u buffers, %zu bytes, callback %s", n, bufs[0].len, cb == NULL ? "none" : "set");
+    if (n != 1 || bufs[0].len == 0 || bufs[0].len % 8 != 0 || cb != nullptr) {
+        broken("raft_apply: %u buffers, %zu bytes, callback %s", n, bufs[0].len, cb == nullptr ? "none" : "set");
     }
     if (r->heartbeat_timeout != 0) {
         broken("raft_apply: with heartbeats each %u ms", r->heartbeat_timeout);
@@ -497,12 +497,12 @@ int __wrap_raft_transfer(struct raft *r, struct raft_transfer *req, raft_id id, 
 {
     struct watch *watch = find(r);
     assert_non_null(watch);
-    if (cb != NULL || r->transfer != NULL) {
+    if (cb != nullptr || r->transfer != nullptr) {
         broken("raft_transfer: with a callback, or a second one at a time");
     }
     raft_index match = 0;
     const struct raft_server *server = guards_server(r, id);
-    if (server == NULL || server->role != RAFT_VOTER || raft_match_index(r, id, &match) != 0 ||
+    if (server == nullptr || server->role != RAFT_VOTER || raft_match_index(r, id, &match) != 0 ||
         match != raft_last_index(r)) {
         broken("raft_transfer: to %llu, which is no voter or has %llu of %llu", id, match, raft_last_index(r));
     }
@@ -517,11 +517,11 @@ int __wrap_raft_transfer(struct raft *r, struct raft_transfer *req, raft_id id, 
 void __wrap_raft_close(struct raft *r, void (*cb)(struct raft *r))
 {
     struct watch *watch = find(r);
-    if (watch == NULL) { /* never started */
+    if (watch == nullptr) { /* never started */
         __real_raft_close(r, cb);
         return;
     }
-    if (watch->at_close != NULL) {
+    if (watch->at_close != nullptr) {
         watch->at_close(watch);
     }
     enter_open(watch, "raft_close");
@@ -533,7 +533,7 @@ void __wrap_raft_close(struct raft *r, void (*cb)(struct raft *r))
 static uint64_t sender_of(const struct member *member)
 {
     for (size_t i = 0; i < WATCHES; i++) {
-        for (size_t j = 0; watches[i] != NULL && !watches[i]->closed && j < watches[i]->replica->members.n; j++) {
+        for (size_t j = 0; watches[i] != nullptr && !watches[i]->closed && j < watches[i]->replica->members.n; j++) {
             if (watches[i]->replica->members.list[j] == member) {
                 return watches[i]->raft->id;
             }
@@ -546,7 +546,7 @@ bool __wrap_peer_send(struct peer *peer, const struct frame *frame)
 {
     bool queued = __real_peer_send(peer, frame);
     const struct member *member = peer_data(peer);
-    if (watched != NULL && n_frames < WATCH_FRAMES) {
+    if (watched != nullptr && n_frames < WATCH_FRAMES) {
         bool append = frame->kind == FRAME_APPEND_ENTRIES;
         frames[n_frames] = (struct watch_frame){
             .at_ns = watched->world.now_ns,
@@ -596,14 +596,14 @@ void watch_end(void)
 {
     for (size_t i = 0; i < WATCHES; i++) {
         free(watches[i]);
-        watches[i] = NULL;
+        watches[i] = nullptr;
     }
-    while (requests != NULL) {
+    while (requests != nullptr) {
         (void)request_take(requests->key);
     }
     free(frames);
-    frames = NULL;
-    watched = NULL;
+    frames = nullptr;
+    watched = nullptr;
     if (breach[0] != 0) {
         fail_msg("%s", breach);
     }
@@ -611,7 +611,7 @@ void watch_end(void)
 
 struct watch *watch_of(const struct node *node)
 {
-    struct watch *watch = node->replica == NULL ? NULL : find(&node->replica->raft);
+    struct watch *watch = node->replica == nullptr ? nullptr : find(&node->replica->raft);
     assert_non_null(watch);
     return watch;
 }
@@ -619,7 +619,7 @@ struct watch *watch_of(const struct node *node)
 size_t watch_pending(const struct watch *watch)
 {
     size_t n = 0;
-    for (const struct request *request = requests; request != NULL; request = request->next) {
+    for (const struct request *request = requests; request != nullptr; request = request->next) {
         n += request->watch == watch;
     }
     return n;
@@ -642,7 +642,7 @@ const struct watch_frame *watch_find(enum frame_kind kind, uint64_t from, uint64
             return &frames[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 void watch_propose(struct cluster *cluster, struct node *node, unsigned n)
@@ -662,11 +662,11 @@ void watch_propose(struct cluster *cluster, struct node *node, unsigned n)
 struct node *watch_node(struct cluster *cluster, uint64_t id)
 {
     for (unsigned i = 0; i < cluster->n; i++) {
-        if (cluster->nodes[i].replica != NULL && cluster->nodes[i].replica->raft.id == id) {
+        if (cluster->nodes[i].replica != nullptr && cluster->nodes[i].replica->raft.id == id) {
             return &cluster->nodes[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 uint64_t watch_id(const struct node *node)

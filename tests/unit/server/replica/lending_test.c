@@ -122,8 +122,8 @@ static void a_full_disk_recalls_the_backups_view_at_once(void **state)
         ask_renew(node, &ask, "kept", held.token);
         ask_wait(&cluster, &ask);
         assert_int_equal(ask.code, OUTCOME_DONE);
-        if (loan.recalls > 0 && loan.snapshot != NULL) {
-            loan.snapshot = NULL;
+        if (loan.recalls > 0 && loan.snapshot != nullptr) {
+            loan.snapshot = nullptr;
             replica_image_give_back(node->replica, &loan.image);
         }
     }
@@ -194,5 +194,5 @@ int main(void)
         cmocka_unit_test(an_installed_snapshot_leaves_the_backups_view_intact),
         cmocka_unit_test(a_replica_closes_only_after_the_backup_returns_its_view),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

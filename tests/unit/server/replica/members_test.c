@@ -27,16 +27,16 @@ static bool change_role(struct churn *churn, struct node *leader)
     struct raft *raft = &leader->replica->raft;
     uint64_t id = churn->cluster->n;
     const struct raft_server *server = guards_server(raft, id);
-    if (server == NULL || raft->id == id || raft->legacy.change != NULL || !leader->replica->clock.ready ||
+    if (server == nullptr || raft->id == id || raft->legacy.change != nullptr || !leader->replica->clock.ready ||
         raft->configuration_uncommitted_index != 0) {
         return false;
     }
     struct raft_change *change = &churn->change[leader - churn->cluster->nodes];
     raft_set_heartbeat_timeout(raft, 0);
-    int rv = raft_assign(raft, change, id, server->role == RAFT_VOTER ? RAFT_STANDBY : RAFT_VOTER, NULL);
+    int rv = raft_assign(raft, change, id, server->role == RAFT_VOTER ? RAFT_STANDBY : RAFT_VOTER, nullptr);
     raft_set_heartbeat_timeout(raft, 50);
     if (rv != 0 && raft->legacy.change == change) {
-        raft->legacy.change = NULL;
+        raft->legacy.change = nullptr;
     }
     replica_after_step(leader->replica);
     churn->changes += rv == 0;
@@ -46,14 +46,14 @@ static bool change_role(struct churn *churn, struct node *leader)
 static bool all_equal(void *arg)
 {
     struct cluster *cluster = arg;
-    const struct raft *first = NULL;
+    const struct raft *first = nullptr;
     for (unsigned i = 0; i < cluster->n; i++) {
-        const struct replica *replica = cluster->nodes[i].up ? cluster->nodes[i].replica : NULL;
-        if (replica == NULL || replica->stage != STAGE_RUNNING) {
+        const struct replica *replica = cluster->nodes[i].up ? cluster->nodes[i].replica : nullptr;
+        if (replica == nullptr || replica->stage != STAGE_RUNNING) {
             return false;
         }
         const struct raft *raft = &replica->raft;
-        first = first == NULL ? raft : first;
+        first = first == nullptr ? raft : first;
         if (raft->last_applied != first->last_applied || raft->configuration_uncommitted_index != 0 ||
             raft->configuration_committed_index != first->configuration_committed_index ||
             raft->configuration.n != first->configuration.n) {
@@ -139,7 +139,7 @@ static void addresses_are_read_and_written(void **state)
         "n1 000102030405060708090a0b0c0d0eff []:1 h:2",
         "n1 000102030405060708090a0b0c0d0eff h:1x h:2",
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         assert_false(address_parse(wrong[i], &address));
     }
 }
@@ -166,7 +166,7 @@ static void encoded_configurations_are_checked_to_the_byte(void **state)
     bytes[8] = 1; /* 2^56 servers */
     assert_false(guards_configuration_valid(buffer.base, buffer.len));
     raft_free(buffer.base);
-    assert_false(guards_configuration_valid(NULL, 0));
+    assert_false(guards_configuration_valid(nullptr, 0));
 }
 
 /* libraft fails to decode a configuration with a duplicate member, and then frees its entry twice. */
@@ -215,7 +215,7 @@ static void expect_member(struct replica *replica, uint64_t id, const char *name
     const struct member *member = member_by_id(replica, id);
     assert_non_null(member);
     assert_string_equal(member->address.name, name);
-    if (member->peer != NULL) {
+    if (member->peer != nullptr) {
         assert_string_equal(peer_name(member->peer), name);
         assert_int_equal(member->address.incarnation[0], incarnation);
     }
@@ -304,5 +304,5 @@ int main(void)
         cmocka_unit_test(churned_configurations_stay_equal),
         cmocka_unit_test(addresses_are_read_and_written),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

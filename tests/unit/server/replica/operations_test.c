@@ -140,7 +140,7 @@ static struct member *member_named(struct node *of, const struct node *other)
             return of->replica->members.list[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static struct frame_operations frame_from(struct node *node, uint64_t sequence, const struct frame_operation *operation)
@@ -196,7 +196,7 @@ static void passed_operation_is_not_passed_on_again(void **state)
     struct cluster cluster;
     struct node *leader = begin(&cluster, 3, 105);
     struct node *follower = cluster_other(&cluster, leader);
-    struct node *third = NULL;
+    struct node *third = nullptr;
     for (unsigned i = 0; i < 3; i++) {
         third = &cluster.nodes[i] != leader && &cluster.nodes[i] != follower ? &cluster.nodes[i] : third;
     }
@@ -449,7 +449,7 @@ static void undecided_entry_is_unknown_when_its_time_is_over(void **state)
 static bool is_passed(void *arg)
 {
     const struct node *node = arg;
-    return node->replica->operations->passed.first != NULL;
+    return node->replica->operations->passed.first != nullptr;
 }
 
 static void passed_operation_is_unknown_when_the_leader_dies(void **state)
@@ -634,7 +634,7 @@ static void commands_and_outcomes_are_copied_deeply(void **state)
         .runs = runs,
         .n_runs = 2};
     struct outcome copy;
-    copy_outcome(&arena, &outcome, NULL, &copy);
+    copy_outcome(&arena, &outcome, nullptr, &copy);
     assert_true(is_copy(copy.policy.schedule_id, outcome.policy.schedule_id));
     assert_true(is_copy(copy.policy.policy.description, outcome.policy.policy.description));
     assert_int_equal(copy.policy.policy.slots, 3);
@@ -670,5 +670,5 @@ int main(void)
         cmocka_unit_test(repeated_acquire_without_a_leader_is_unknown_after_one_commit_timeout),
         cmocka_unit_test(waiting_operation_goes_to_the_next_leader),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -32,7 +32,7 @@ static void beat(struct node *node)
 static const struct agent_image *agent_at(struct node *node)
 {
     struct host_view host;
-    return lock_table_host(replica_table(node->replica), slice_of("h1"), &host) ? host.agents[0].image : NULL;
+    return lock_table_host(replica_table(node->replica), slice_of("h1"), &host) ? host.agents[0].image : nullptr;
 }
 
 static void a_silent_agent_goes_down_and_is_forgotten(void **state)
@@ -104,5 +104,5 @@ int main(void)
         cmocka_unit_test(a_new_leader_gives_a_full_time_out),
         cmocka_unit_test(a_paused_leader_gives_a_full_time_out),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

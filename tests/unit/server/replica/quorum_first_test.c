@@ -177,5 +177,5 @@ int main(void)
         cmocka_unit_test(the_faster_follower_takes_over),
         cmocka_unit_test(both_followers_stand_in_for_a_slow_leader),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

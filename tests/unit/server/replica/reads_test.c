@@ -181,7 +181,7 @@ static void read_index_requests_over_the_limit_are_refused(void **state)
     struct node *asking = cluster_other(&cluster, leader);
     const struct reads *reads = leader->replica->reads;
     const struct members *members = &leader->replica->members;
-    struct member *member = NULL;
+    struct member *member = nullptr;
     for (size_t i = 0; i < members->n; i++) {
         member = strcmp(members->list[i]->address.name, asking->sim->name) == 0 ? members->list[i] : member;
     }
@@ -235,5 +235,5 @@ int main(void)
         cmocka_unit_test(refused_read_may_be_asked_for_again_at_once),
         cmocka_unit_test(read_index_requests_over_the_limit_are_refused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -168,7 +168,7 @@ static void a_copy_has_holders_of_its_own_or_those_that_it_shares(void **state)
     const struct grant_view grant = {.schedule_id = slice_of("job"), .holder = slice_of("h"), .token = 1};
     const struct outcome outcome = refusal_of(&grant, 1);
     struct outcome first, second;
-    copy_outcome(&arena, &outcome, NULL, &first);
+    copy_outcome(&arena, &outcome, nullptr, &first);
     assert_ptr_not_equal(first.holders, outcome.holders);
     assert_true(outcomes_show_same_holders(&first, &outcome));
     copy_outcome(&arena, &outcome, &first, &second);
@@ -184,5 +184,5 @@ int main(void)
         cmocka_unit_test(holders_are_the_same_when_nothing_differs),
         cmocka_unit_test(a_copy_has_holders_of_its_own_or_those_that_it_shares),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -235,5 +235,5 @@ int main(void)
         cmocka_unit_test(the_leader_names_a_member_that_rejects_what_it_acknowledged),
         cmocka_unit_test(a_truncated_tail_is_no_rollback),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -46,7 +46,7 @@ static struct node *other_than(struct cluster *cluster, const struct node *one, 
             return node;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Forces elections until a node other than `not_this` leads, and returns that leader. */
@@ -178,7 +178,7 @@ static struct member *member_of(struct node *of, const struct node *other)
             return of->replica->members.list[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* The leader checks forwarded commands itself, because a follower's table may be ahead of its own. It also refuses a
@@ -314,7 +314,7 @@ static void spare_is_waited_for(void **state)
     struct raft_change change;
     node_enter(leader);
     raft_set_heartbeat_timeout(&leader->replica->raft, 0);
-    assert_int_equal(raft_assign(&leader->replica->raft, &change, 4, RAFT_SPARE, NULL), 0);
+    assert_int_equal(raft_assign(&leader->replica->raft, &change, 4, RAFT_SPARE, nullptr), 0);
     raft_set_heartbeat_timeout(&leader->replica->raft, 50);
     replica_after_step(leader->replica);
     cluster_run(&cluster, 1000);
@@ -384,7 +384,7 @@ static void entries_name_the_rules_that_they_need(void **state)
         {.kind = COMMAND_RULES, .rules = {.version = 14}}};
     const uint32_t needed[] = {1, 1, 13, 13, 14};
     struct entry_commands so_far = {0};
-    for (size_t i = 0; i < sizeof needed / sizeof needed[0]; i++) {
+    for (size_t i = 0; i < _Countof(needed); i++) {
         assert_true(entry_commands_add(&so_far, &commands[i]));
         assert_int_equal(so_far.rules_version, needed[i]);
     }
@@ -428,8 +428,8 @@ static void expect_end(struct cluster *cluster, struct node *node, const char *w
     cluster_wait(cluster, 10000, has_ended, node, "the older build to end");
     assert_int_equal(node->exit, REPLICA_EXIT_DATA);
     const char *const parts[] = {what, "feature version 13", "supports up to 12", "install the newer batond"};
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
-        if (strstr(node->complaint, parts[i]) == NULL) {
+    for (size_t i = 0; i < _Countof(parts); i++) {
+        if (strstr(node->complaint, parts[i]) == nullptr) {
             fail_msg("\"%s\" doesn't say \"%s\"", node->complaint, parts[i]);
         }
     }
@@ -596,5 +596,5 @@ int main(void)
         cmocka_unit_test(state_hashes_are_logged_at_equal_indexes),
         cmocka_unit_test(no_state_hash_is_logged_unless_asked_for),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

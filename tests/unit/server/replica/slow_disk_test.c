@@ -25,7 +25,7 @@ static struct node *leader_other_than(struct cluster *cluster, const struct node
             return node;
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Slows down the disks of a random subset of the nodes. Half of the slow disks take a full second per sync. */
@@ -93,11 +93,11 @@ static uint64_t fail_over(unsigned size, enum leader_end end, uint64_t seed)
     end_leader(&cluster, old, end);
     if (end == COLD_START) {
         slow_down(&cluster, &rng); /* the time that a start takes to sync its files is no part of the election */
-        old = NULL;
+        old = nullptr;
     }
     uint64_t begin_ms = cluster_now_ms(&cluster);
     struct node *leader;
-    while ((leader = leader_other_than(&cluster, old)) == NULL) {
+    while ((leader = leader_other_than(&cluster, old)) == nullptr) {
         if (cluster_now_ms(&cluster) - begin_ms > ELECTION_LIMIT_MS) {
             fail_msg("seed %llu: %u members have no leader", (unsigned long long)seed, size);
         }
@@ -117,7 +117,7 @@ static uint64_t fail_over(unsigned size, enum leader_end end, uint64_t seed)
 static void fail_over_many(enum leader_end end)
 {
     const char *wanted = getenv("SLOW_DISK_SEEDS");
-    uint64_t seeds = wanted == NULL ? SEEDS : strtoull(wanted, NULL, 10);
+    uint64_t seeds = wanted == nullptr ? SEEDS : strtoull(wanted, nullptr, 10);
     for (unsigned size = 3; size <= 5; size += 2) {
         uint64_t sum_ms = 0;
         uint64_t most_ms = 0;
@@ -286,5 +286,5 @@ int main(void)
         cmocka_unit_test(a_candidate_that_answers_a_late_pre_vote_still_counts_its_votes),
         cmocka_unit_test(the_status_names_a_slow_disk_until_it_recovers),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -138,7 +138,7 @@ struct progress {
 static bool has_received(void *arg)
 {
     const struct progress *progress = arg;
-    return progress->node->replica != NULL && progress->node->replica->receiving != NULL;
+    return progress->node->replica != nullptr && progress->node->replica->receiving != nullptr;
 }
 
 static void transfer_survives_a_cut_and_a_crash_of_the_receiver(void **state)
@@ -558,7 +558,7 @@ static void compacted_log_is_freed_incrementally(void **state)
 static bool has_held(void *arg)
 {
     const struct node *node = arg;
-    return node->replica != NULL && node->replica->guards.has_held;
+    return node->replica != nullptr && node->replica->guards.has_held;
 }
 
 /* The member's own snapshot takes so long that the leader offers a newer snapshot than the one that workaround 6 holds
@@ -619,5 +619,5 @@ int main(void)
         cmocka_unit_test(received_snapshot_is_verified_before_it_is_installed),
         cmocka_unit_test(transfer_resumes_after_the_received_chunks),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

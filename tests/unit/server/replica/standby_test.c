@@ -382,5 +382,5 @@ int main(void)
         cmocka_unit_test(a_waiter_declares_once),
         cmocka_unit_test(downtime_ends_a_cool_down),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

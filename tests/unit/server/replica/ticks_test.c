@@ -384,5 +384,5 @@ int main(void)
         cmocka_unit_test(an_unchanged_declaration_writes_nothing),
         cmocka_unit_test(the_dst_marker_plans_the_repeated_hour),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

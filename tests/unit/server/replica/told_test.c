@@ -222,7 +222,7 @@ static void full_done(struct operation *operation, enum operation_status status,
     full->ask.status = status;
     if (status == OPERATION_APPLIED) {
         full->ask.code = outcome->code;
-        copy_outcome(&full->arena, outcome, NULL, &full->outcome);
+        copy_outcome(&full->arena, outcome, nullptr, &full->outcome);
     }
 }
 
@@ -333,5 +333,5 @@ int main(void)
         cmocka_unit_test(many_waiter_counts_are_split_over_two_requests),
         cmocka_unit_test(commands_and_outcomes_survive_forwarding),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -180,5 +180,5 @@ int main(void)
         cmocka_unit_test(a_cool_down_ends_between_entries),
         cmocka_unit_test(a_reason_for_the_ledger_is_written_once),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -29,7 +29,7 @@ static struct member *member_of(struct node *of, const struct node *other)
             return of->replica->members.list[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static struct node *third(struct cluster *cluster, const struct node *one, const struct node *two)
@@ -39,7 +39,7 @@ static struct node *third(struct cluster *cluster, const struct node *one, const
             return &cluster->nodes[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* Asserts that the node keeps no state for any waiter. */
@@ -310,7 +310,7 @@ static void hand_over(struct node *leader, struct node *next)
     static struct raft_transfer transfer;
     memset(&transfer, 0, sizeof transfer);
     node_enter(leader);
-    assert_int_equal(raft_transfer(&leader->replica->raft, &transfer, member_of(leader, next)->id, NULL), 0);
+    assert_int_equal(raft_transfer(&leader->replica->raft, &transfer, member_of(leader, next)->id, nullptr), 0);
     replica_after_step(leader->replica);
 }
 
@@ -625,5 +625,5 @@ int main(void)
         cmocka_unit_test(single_node_that_stops_lets_its_waiters_go),
         cmocka_unit_test(node_that_crashes_frees_its_waiters),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -338,5 +338,5 @@ int main(void)
         cmocka_unit_test(waiters_over_the_leaders_limit_are_refused),
         cmocka_unit_test(waiters_over_a_followers_limit_are_refused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -118,7 +118,7 @@ static void expect_waits(struct round *r, unsigned i)
 static void without_ticks(struct round *r)
 {
     const struct chain *rotating = &r->leader->replica->waiters->rotating;
-    while (rotating->first != NULL) {
+    while (rotating->first != nullptr) {
         chain_remove(rotating->first);
     }
 }
@@ -441,7 +441,7 @@ static void the_most_careful_member_raises_parallel_and_leaves(void **state)
 static void a_tick_finds_a_change_without_an_event(void **state)
 {
     struct round *r = *state;
-    r->acquire.declaration = NULL;
+    r->acquire.declaration = nullptr;
     r->acquire.occurrence = (struct slice){0};
     start(r, 0);
     r->acquire.constraints.parallel = 2;
@@ -482,7 +482,7 @@ static void plain_job_starts_after_the_reboot_of_a_member(void **state)
 static void plain_job_without_an_occurrence_starts_after_a_reboot(void **state)
 {
     struct round *r = *state;
-    r->acquire.declaration = NULL;
+    r->acquire.declaration = nullptr;
     r->acquire.occurrence = (struct slice){0};
     plain_job_starts_after_the_reboot_of_a_member(state);
 }
@@ -712,5 +712,5 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_step_of_the_clocks_grants_nothing_late, setup, teardown),
         cmocka_unit_test_setup_teardown(a_waiter_whose_schedule_joins_a_job_asks_again, setup, teardown),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

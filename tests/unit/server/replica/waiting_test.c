@@ -483,7 +483,7 @@ static void check_group(struct ways *ways)
     ask_group(ways->nodes[1], &group, "g", 2);
     expect_granted(&ways->cluster, &c);
     wait_for(ways, 0, &b, "b");
-    set_group(ways, "b", NULL); /* b leaves the full group */
+    set_group(ways, "b", nullptr); /* b leaves the full group */
     expect_granted(&ways->cluster, &b);
 }
 
@@ -659,5 +659,5 @@ int main(void)
         cmocka_unit_test(permanent_refusal_is_returned_without_waiting),
         cmocka_unit_test(forgotten_occurrence_answers_who_waits_for_it),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

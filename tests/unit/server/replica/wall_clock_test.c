@@ -192,5 +192,5 @@ int main(void)
         cmocka_unit_test(a_restarted_node_knows_the_time_when_it_is_ready),
         cmocka_unit_test(responses_that_waited_out_a_pause_do_not_count),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -59,9 +59,9 @@ static void expect_run(struct rig *rig, const char *occurrence, const char *gran
 {
     struct request request;
     const struct acquire_command acquire = {
-        .schedule_id = slice_of("job"), .occurrence = slice_of(occurrence), .wants_firing = occurrence == NULL};
+        .schedule_id = slice_of("job"), .occurrence = slice_of(occurrence), .wants_firing = occurrence == nullptr};
     request_acquire(rig->node, &request, acquire, 0);
-    if (granted == NULL) {
+    if (granted == nullptr) {
         expect_refused(&rig->cluster, &request.ask, OUTCOME_OCCURRENCE_DONE);
         return;
     }
@@ -83,14 +83,14 @@ static void a_firing_that_has_run_and_moves_later_is_neither_granted_nor_missed(
     (void)state;
     struct rig rig;
     rig_open(&rig, "Etc/GMT-1", NOON_S, "0 13 * * *");
-    expect_run(&rig, NULL, "2027-03-01T12:00:00Z");
+    expect_run(&rig, nullptr, "2027-03-01T12:00:00Z");
     update_zone(&rig, "Etc/GMT");
-    expect_run(&rig, NULL, NULL); /* by the new rules, yesterday's firing is still the newest */
+    expect_run(&rig, nullptr, nullptr); /* by the new rules, yesterday's firing is still the newest */
     firings_set_time(&rig.cluster, NOON_S + HOUR_S);
-    expect_run(&rig, NULL, NULL);
-    expect_run(&rig, "2027-03-01T13:00:00Z", NULL);
+    expect_run(&rig, nullptr, nullptr);
+    expect_run(&rig, "2027-03-01T13:00:00Z", nullptr);
     firings_set_time(&rig.cluster, NOON_S + 25 * HOUR_S + 5);
-    expect_run(&rig, NULL, "2027-03-02T13:00:00Z");
+    expect_run(&rig, nullptr, "2027-03-02T13:00:00Z");
     expect_successes(&rig, 2);
     rig_close(&rig);
 }
@@ -102,10 +102,10 @@ static void a_firing_that_moves_into_the_past_is_opened_and_runs_once(void **sta
     rig_open(&rig, "Etc/GMT", NOON_S, "30 12 * * *");
     update_zone(&rig, "Etc/GMT-1");
     assert_int_equal(ledger_record(rig.node, "job", 0).planned_s, NOON_S - HOUR_S / 2);
-    expect_run(&rig, NULL, "2027-03-01T11:30:00Z");
+    expect_run(&rig, nullptr, "2027-03-01T11:30:00Z");
     update_zone(&rig, "Etc/GMT");
     firings_set_time(&rig.cluster, NOON_S + HOUR_S);
-    expect_run(&rig, NULL, NULL);
+    expect_run(&rig, nullptr, nullptr);
     expect_successes(&rig, 1);
     rig_close(&rig);
 }
@@ -129,10 +129,10 @@ static void a_skipped_local_time_is_the_same_firing_under_rules_without_the_chan
     const int64_t forward_s = 1806195600; /* 2027-03-28T01:00:00Z, when 02:00 becomes 03:00 in Berlin */
     struct rig rig;
     rig_open(&rig, "Europe/Berlin", forward_s, "30 2 * * *");
-    expect_run(&rig, NULL, "2027-03-28T01:00:00Z");
+    expect_run(&rig, nullptr, "2027-03-28T01:00:00Z");
     update_zone(&rig, "Etc/GMT-1");
     firings_set_time(&rig.cluster, forward_s + HOUR_S);
-    expect_run(&rig, "2027-03-28T01:30:00Z", NULL);
+    expect_run(&rig, "2027-03-28T01:30:00Z", nullptr);
     expect_successes(&rig, 1);
     rig_close(&rig);
 }
@@ -145,5 +145,5 @@ int main(void)
         cmocka_unit_test(a_firing_that_has_not_run_takes_its_record_along),
         cmocka_unit_test(a_skipped_local_time_is_the_same_firing_under_rules_without_the_change),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -30,12 +30,12 @@ void exchange_close(struct exchange *exchange)
 
 bool exchange_has_header(const struct exchange *exchange, const char *line)
 {
-    return exchange->answers == 1 && strstr((const char *)exchange->answer_headers.base, line) != NULL;
+    return exchange->answers == 1 && strstr((const char *)exchange->answer_headers.base, line) != nullptr;
 }
 
 bool exchange_body_has(const struct exchange *exchange, const char *text)
 {
-    return exchange->answers == 1 && strstr((const char *)exchange->answer_body.base, text) != NULL;
+    return exchange->answers == 1 && strstr((const char *)exchange->answer_body.base, text) != nullptr;
 }
 
 struct slice exchange_method(const struct exchange *exchange)
@@ -63,7 +63,7 @@ struct slice exchange_header(const struct exchange *exchange, const char *name, 
             found = n++ == 0 ? slice_of(exchange->headers[i].value) : found;
         }
     }
-    if (count != NULL) {
+    if (count != nullptr) {
         *count = n;
     }
     return found;
@@ -144,7 +144,7 @@ void exchange_expect_soon(struct exchange *exchange)
 
 void exchange_watch(struct exchange *exchange, void (*gone)(void *arg), void *arg)
 {
-    CHECK(exchange->gone == NULL && exchange->answers == 0);
+    CHECK(exchange->gone == nullptr && exchange->answers == 0);
     exchange->gone = gone;
     exchange->gone_arg = arg;
 }
@@ -152,9 +152,9 @@ void exchange_watch(struct exchange *exchange, void (*gone)(void *arg), void *ar
 void fake_exchange_hang_up(struct exchange *exchange)
 {
     exchange->is_gone = true;
-    if (exchange->gone != NULL && exchange->answers == 0) {
+    if (exchange->gone != nullptr && exchange->answers == 0) {
         void (*gone)(void *arg) = exchange->gone;
-        exchange->gone = NULL;
+        exchange->gone = nullptr;
         gone(exchange->gone_arg);
     }
 }
@@ -203,14 +203,14 @@ void exchange_stream_cut(struct exchange *exchange)
 
 bool exchange_streamed(const struct exchange *exchange, const char *text)
 {
-    return exchange->is_stream && strstr((const char *)exchange->streamed.base, text) != NULL;
+    return exchange->is_stream && strstr((const char *)exchange->streamed.base, text) != nullptr;
 }
 
 size_t exchange_streamed_times(const struct exchange *exchange, const char *text)
 {
     size_t n = 0;
     CHECK(exchange->is_stream);
-    for (const char *at = strstr((const char *)exchange->streamed.base, text); at != NULL; at = strstr(at + 1, text)) {
+    for (const char *at = strstr((const char *)exchange->streamed.base, text); at != nullptr; at = strstr(at + 1, text)) {
         n++;
     }
     return n;
@@ -321,16 +321,16 @@ void fake_replica_decide_read(struct replica *replica, enum operation_status sta
 
 void replica_image_take(struct replica *replica, struct replica_image *image)
 {
-    CHECK(replica->image == NULL);
+    CHECK(replica->image == nullptr);
     replica->image = image;
 }
 
 void fake_replica_lend(struct replica *replica, bool closes)
 {
     struct replica_image *image = replica->image;
-    CHECK(image != NULL && replica->table_snapshot == NULL);
+    CHECK(image != nullptr && replica->table_snapshot == nullptr);
     if (closes) {
-        replica->image = NULL;
+        replica->image = nullptr;
     } else {
         replica->table_snapshot = lock_table_take_snapshot(replica->table);
     }
@@ -339,10 +339,10 @@ void fake_replica_lend(struct replica *replica, bool closes)
 
 void replica_image_give_back(struct replica *replica, struct replica_image *image)
 {
-    CHECK(replica->image == image && replica->table_snapshot != NULL);
+    CHECK(replica->image == image && replica->table_snapshot != nullptr);
     lock_table_release_snapshot(replica->table, replica->table_snapshot);
-    replica->image = NULL;
-    replica->table_snapshot = NULL;
+    replica->image = nullptr;
+    replica->table_snapshot = nullptr;
 }
 
 /* ---- the rest ---- */
@@ -401,7 +401,7 @@ static struct timer *fake_timer_open(void *impl, void (*fired)(void *arg), void 
 {
     struct fake_loop *fake = impl;
     struct timer *timer = calloc(1, sizeof *timer);
-    CHECK(timer != NULL);
+    CHECK(timer != nullptr);
     *timer = (struct timer){.fake = fake, .next = fake->timers, .fired = fired, .arg = arg, .due_ns = UINT64_MAX};
     fake->timers = timer;
     return timer;
@@ -434,11 +434,11 @@ static void fake_post(void *impl, struct post *post)
     if (post->queued != 0) {
         return;
     }
-    while (*at != NULL) {
+    while (*at != nullptr) {
         at = &(*at)->next;
     }
     *at = post;
-    post->next = NULL;
+    post->next = nullptr;
     post->queued = 1;
 }
 
@@ -459,7 +459,7 @@ static void fake_post_cancel(void *impl, struct post *post)
 static void fake_work(void *impl, struct work *work)
 {
     struct fake_loop *fake = impl;
-    CHECK(fake->work == NULL);
+    CHECK(fake->work == nullptr);
     fake->work = work;
 }
 
@@ -507,14 +507,14 @@ void fake_loop_open(struct fake_loop *fake)
 
 void fake_loop_close(struct fake_loop *fake)
 {
-    CHECK(fake->timers == NULL && fake->posts == NULL);
+    CHECK(fake->timers == nullptr && fake->posts == nullptr);
     buffer_close(&fake->log);
 }
 
 void fake_loop_pass(struct fake_loop *fake, uint64_t ms)
 {
     fake->now_ns += ms * 1000000u;
-    for (struct timer *timer = fake->timers; timer != NULL; timer = timer->next) {
+    for (struct timer *timer = fake->timers; timer != nullptr; timer = timer->next) {
         if (timer->due_ns <= fake->now_ns) {
             timer->due_ns = UINT64_MAX;
             timer->fired(timer->arg);
@@ -525,14 +525,14 @@ void fake_loop_pass(struct fake_loop *fake, uint64_t ms)
 bool fake_loop_turn(struct fake_loop *fake)
 {
     struct post *posts = fake->posts;
-    fake->posts = NULL;
-    while (posts != NULL) {
+    fake->posts = nullptr;
+    while (posts != nullptr) {
         struct post *post = posts;
         posts = post->next;
         post->queued = 0;
         post->run(post);
     }
-    return fake->posts != NULL;
+    return fake->posts != nullptr;
 }
 
 void fake_loop_settle(struct fake_loop *fake)
@@ -544,15 +544,15 @@ void fake_loop_settle(struct fake_loop *fake)
 bool fake_loop_work(struct fake_loop *fake)
 {
     struct work *work = fake->work;
-    fake->work = NULL;
-    if (work != NULL) {
+    fake->work = nullptr;
+    if (work != nullptr) {
         work->run(work);
         work->done(work);
     }
-    return work != NULL;
+    return work != nullptr;
 }
 
 bool fake_loop_logged(const struct fake_loop *fake, const char *text)
 {
-    return fake->log.len > 0 && memmem(fake->log.base, fake->log.len, text, strlen(text)) != NULL;
+    return fake->log.len > 0 && memmem(fake->log.base, fake->log.len, text, strlen(text)) != nullptr;
 }

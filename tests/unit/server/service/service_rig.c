@@ -58,13 +58,13 @@ void rig_cut_query(struct exchange *exchange, const char *path)
     (void)stpcpy(exchange->target, path);
     exchange->path = exchange->target;
     char *rest = strchr(exchange->target, '?');
-    while (rest != NULL) {
+    while (rest != nullptr) {
         *rest++ = 0;
         char *equals = strchr(rest, '=');
         char *next = strchr(rest, '&');
-        CHECK(equals != NULL && exchange->n_query < FAKE_QUERY);
+        CHECK(equals != nullptr && exchange->n_query < FAKE_QUERY);
         *equals = 0;
-        if (next != NULL) {
+        if (next != nullptr) {
             *next = 0;
         }
         exchange->query[exchange->n_query++] = (struct http_pair){slice_of(rest), slice_of(equals + 1)};

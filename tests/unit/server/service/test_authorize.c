@@ -15,7 +15,7 @@ static struct service service;
 static int tokens_on(void **state)
 {
     struct error_text error;
-    struct tokens *tokens = NULL;
+    struct tokens *tokens = nullptr;
     struct slice file = slice_of("ops admin * ca978112ca1bbdcafac231b39a23dc4da786eff8147c4e72b9807785afee48bb");
     assert_int_equal(tokens_parse(file, &tokens, &error), ERROR_NONE);
     service.tokens = *state = tokens;
@@ -25,7 +25,7 @@ static int tokens_on(void **state)
 static int tokens_off(void **state)
 {
     tokens_close(*state);
-    service.tokens = NULL;
+    service.tokens = nullptr;
     return 0;
 }
 
@@ -71,5 +71,5 @@ int main(void)
         cmocka_unit_test(without_tokens_no_command_is_changed),
         cmocka_unit_test_setup_teardown(with_tokens_only_a_fleetlock_lock_needs_a_policy, tokens_on, tokens_off),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

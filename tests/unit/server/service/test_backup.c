@@ -276,5 +276,5 @@ int main(void)
         cmocka_unit_test(a_token_that_is_removed_during_the_wait_gets_no_backup),
         cmocka_unit_test(without_a_leader_only_a_stale_backup_works),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -13,7 +13,7 @@
 #include "service_rig.h"
 
 static const char *const ids[] = {"a", "app", "app.1", "app.2", "app.2.x", "b", "web", "web.1", "x"};
-#define N_IDS (sizeof ids / sizeof ids[0])
+#define N_IDS _Countof(ids)
 
 static const struct slice prefixes[] = {
     {(const uint8_t *)"app.", 4}, {(const uint8_t *)"c", 1}, {(const uint8_t *)"web", 3}};
@@ -72,7 +72,7 @@ static void pages_list_only_the_ids_that_the_token_covers(void **state)
     static const char *const asked[] = {"", "a", "app.", "app.2", "w", "web.1", "b", "z"};
     struct rig rig;
     rig_fill(&rig);
-    for (size_t i = 0; i < sizeof asked / sizeof asked[0]; i++) {
+    for (size_t i = 0; i < _Countof(asked); i++) {
         for (size_t limit = 1; limit <= N_IDS; limit++) {
             expect_all(&rig, (struct list_query){.prefix = slice_of(asked[i]), .limit = limit});
         }
@@ -107,5 +107,5 @@ int main(void)
         cmocka_unit_test(pages_list_only_the_ids_that_the_token_covers),
         cmocka_unit_test(a_page_of_locks_may_end_within_a_schedule),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -56,7 +56,7 @@ static void granted(struct rig *rig, const char *schedule, uint64_t index)
 static void open_stream(struct rig *rig, struct exchange *exchange, const char *path, const char *last_id)
 {
     exchange_open(exchange, "GET", path, "");
-    if (last_id != NULL) {
+    if (last_id != nullptr) {
         exchange_add_header(exchange, "Last-Event-ID", last_id);
     }
     rig_cut_query(exchange, path);
@@ -100,7 +100,7 @@ static void a_reader_gets_a_comment_and_then_what_happens(void **state)
     struct exchange exchange;
     rig_open(&rig, LIMIT_REQUESTS);
     granted(&rig, "early", 3);
-    open_stream_at_once(&rig, &exchange, "/events", NULL);
+    open_stream_at_once(&rig, &exchange, "/events", nullptr);
     assert_true(exchange_has_header(&exchange, "Content-Type: text/event-stream\n"));
     assert_true(exchange_has_header(&exchange, "Cache-Control: no-store\n"));
     assert_true(exchange_has_header(&exchange, "Baton-Node: n1\n"));
@@ -128,7 +128,7 @@ static void a_reader_that_joins_mid_iteration_gets_no_duplicates(void **state)
     struct exchange first;
     struct exchange second;
     rig_open(&rig, LIMIT_REQUESTS);
-    open_stream_at_once(&rig, &first, "/events", NULL);
+    open_stream_at_once(&rig, &first, "/events", nullptr);
     fake_loop_settle(&rig.world);
     granted(&rig, "a", 7);
     granted(&rig, "a", 8);
@@ -188,7 +188,7 @@ static void resuming_from_an_unavailable_id_gets_a_reset(void **state)
     for (uint64_t index = 5; index < 10; index++) {
         granted(&rig, "a", index);
     }
-    for (size_t i = 0; i < sizeof gone / sizeof gone[0]; i++) {
+    for (size_t i = 0; i < _Countof(gone); i++) {
         uint64_t index = 100 + i;
         open_stream_at_once(&rig, &exchange, "/events", gone[i]);
         granted(&rig, "b", index);
@@ -232,7 +232,7 @@ static void an_id_that_is_still_to_come_is_waited_for(void **state)
     exchange_close(&exchange);
     /* A node that is still replaying its log refuses readers, because the replayed events are old. */
     rig.replica.status.caught_up = false;
-    open_stream(&rig, &exchange, "/events", NULL);
+    open_stream(&rig, &exchange, "/events", nullptr);
     assert_int_equal(exchange.status, 503);
     exchange_close(&exchange);
     rig.replica.status.caught_up = true;
@@ -253,7 +253,7 @@ static void a_snapshot_that_is_installed_resets_every_reader(void **state)
     rig_open(&rig, LIMIT_REQUESTS);
     granted(&rig, "a", 5);
     granted(&rig, "a", 6);
-    open_stream_at_once(&rig, &live, "/events", NULL);
+    open_stream_at_once(&rig, &live, "/events", nullptr);
     fake_loop_settle(&rig.world);
     granted(&rig, "a", 7);
     open_stream_at_once(&rig, &behind, "/events", GENERATION "-5-0");
@@ -292,7 +292,7 @@ static void filters_are_by_schedule_prefix_and_renewals(void **state)
     struct exchange late[7];
     rig_open(&rig, LIMIT_REQUESTS);
     for (size_t i = 0; i < 7; i++) {
-        open_stream_at_once(&rig, &exchanges[i], rows[i].path, NULL);
+        open_stream_at_once(&rig, &exchanges[i], rows[i].path, nullptr);
     }
     struct event events[7] = {
         event_of(EVENT_GRANTED, "db.a", 11, 0),
@@ -317,7 +317,7 @@ static void filters_are_by_schedule_prefix_and_renewals(void **state)
     for (size_t i = 0; i < 7; i++) {
         for (unsigned index = 1; index <= 7; index++) {
             char id[16];
-            bool is_wanted = strchr(rows[i].ids, (int)('0' + index)) != NULL;
+            bool is_wanted = strchr(rows[i].ids, (int)('0' + index)) != nullptr;
             (void)snprintf(id, sizeof id, "%u-0", 10 + index);
             assert_id(&exchanges[i], id, is_wanted);
             assert_id(&late[i], id, is_wanted);
@@ -358,7 +358,7 @@ static void events_are_numbered_within_each_entry(void **state)
     rig_open(&rig, LIMIT_REQUESTS);
     rig_use_newest_rules(&rig); /* index 1 */
     lock_table_observe(rig.replica.table, table_told, &rig);
-    open_stream_at_once(&rig, &live, "/events", NULL);
+    open_stream_at_once(&rig, &live, "/events", nullptr);
     fake_loop_settle(&rig.world);
     struct command commands[] = {
         {.kind = COMMAND_PUT_GROUP, .put_group = {.name = slice_of("db"), .slots = 2}},
@@ -369,14 +369,14 @@ static void events_are_numbered_within_each_entry(void **state)
         {.kind = COMMAND_RELEASE,
          .release = {.schedule_id = slice_of("c"), .token = 3, .has_outcome = true, .outcome = RUN_SUCCEEDED}},
     };
-    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+    for (size_t i = 0; i < _Countof(commands); i++) {
         rig_apply(&rig, i == 4 ? 100000 : i == 5 ? 100001 : 1000, &commands[i]);
         fake_loop_settle(&rig.world);
     }
     open_stream_at_once(&rig, &late, "/events", GENERATION "-6-0");
     fake_loop_settle(&rig.world);
     static const char *const ids[] = {"2-0", "3-0", "4-0", "6-0", "6-1", "6-2", "7-0"};
-    for (size_t i = 0; i < sizeof ids / sizeof ids[0]; i++) {
+    for (size_t i = 0; i < _Countof(ids); i++) {
         assert_id(&live, ids[i], 1);
         assert_id(&late, ids[i], i > 3);
     }
@@ -386,7 +386,7 @@ static void events_are_numbered_within_each_entry(void **state)
     assert_times(&late, "event: released\n", 1);
     hang_up(&live);
     hang_up(&late);
-    lock_table_observe(rig.replica.table, NULL, NULL);
+    lock_table_observe(rig.replica.table, nullptr, nullptr);
     rig_close(&rig);
 }
 
@@ -412,8 +412,8 @@ static void refusals_reach_only_live_readers(void **state)
     rig_open(&rig, LIMIT_REQUESTS);
     granted(&rig, "a", 5);
     granted(&rig, "a", 6);
-    open_stream_at_once(&rig, &all, "/events", NULL);
-    open_stream_at_once(&rig, &some, "/events?schedule=b", NULL);
+    open_stream_at_once(&rig, &all, "/events", nullptr);
+    open_stream_at_once(&rig, &some, "/events?schedule=b", nullptr);
     fake_loop_settle(&rig.world);
     granted(&rig, "b", 7);
     refuse(&rig, "/locks/a");
@@ -448,11 +448,11 @@ static void a_leader_change_is_sent_once(void **state)
     struct exchange exchange;
     rig_open(&rig, LIMIT_REQUESTS);
     service_look_again(rig.service);
-    open_stream_at_once(&rig, &exchange, "/events?schedule=a", NULL);
+    open_stream_at_once(&rig, &exchange, "/events?schedule=a", nullptr);
     service_look_again(rig.service);
     fake_loop_settle(&rig.world);
     assert_times(&exchange, "event: leader\n", 0);
-    rig.replica.status.leader = NULL;
+    rig.replica.status.leader = nullptr;
     service_look_again(rig.service);
     rig.replica.status.term = 4;
     service_look_again(rig.service);
@@ -478,7 +478,7 @@ static void each_stream_gets_keep_alives(void **state)
     struct rig rig;
     struct exchange exchange;
     rig_open(&rig, LIMIT_REQUESTS);
-    open_stream_at_once(&rig, &exchange, "/events", NULL);
+    open_stream_at_once(&rig, &exchange, "/events", nullptr);
     fake_loop_pass(&rig.world, EVENT_COMMENT_MS - 1);
     assert_times(&exchange, ":\n\n", 1);
     fake_loop_pass(&rig.world, 1);
@@ -536,8 +536,8 @@ static void a_stalled_reader_is_cut(void **state)
     struct exchange reading;
     uint64_t index = 1;
     rig_open(&rig, LIMIT_REQUESTS);
-    open_stream_at_once(&rig, &stalled, "/events", NULL);
-    open_stream_at_once(&rig, &reading, "/events", NULL);
+    open_stream_at_once(&rig, &stalled, "/events", nullptr);
+    open_stream_at_once(&rig, &reading, "/events", nullptr);
     for (; !stalled.is_cut; index++) {
         granted(&rig, "a", index);
         fake_loop_settle(&rig.world);
@@ -563,7 +563,7 @@ static void a_burst_cuts_nobody_who_reads(void **state)
     struct rig rig;
     struct exchange exchange;
     rig_open(&rig, LIMIT_REQUESTS);
-    open_stream_at_once(&rig, &exchange, "/events", NULL);
+    open_stream_at_once(&rig, &exchange, "/events", nullptr);
     fake_loop_settle(&rig.world);
     for (uint32_t number = 0; number < n; number++) {
         struct event event = event_of(EVENT_EXPIRED, "a", 9, number);
@@ -619,16 +619,16 @@ static void past_the_bound_of_readers_it_is_overloaded(void **state)
     assert_non_null(exchanges);
     rig_open(&rig, LIMIT_REQUESTS);
     for (size_t i = 0; i < LIMIT_EVENT_READERS; i++) {
-        open_stream_at_once(&rig, &exchanges[i], "/events", NULL);
+        open_stream_at_once(&rig, &exchanges[i], "/events", nullptr);
     }
-    open_stream(&rig, &late, "/events", NULL);
+    open_stream(&rig, &late, "/events", nullptr);
     assert_int_equal(late.status, 503);
     assert_true(exchange_body_has(&late, "\"overloaded\""));
     exchange_close(&late);
     granted(&rig, "a", 5);
     fake_loop_settle(&rig.world);
     hang_up(&exchanges[0]);
-    open_stream_at_once(&rig, &exchanges[0], "/events", NULL);
+    open_stream_at_once(&rig, &exchanges[0], "/events", nullptr);
     granted(&rig, "a", 6);
     fake_loop_settle(&rig.world);
     for (size_t i = 0; i < LIMIT_EVENT_READERS; i++) {
@@ -658,7 +658,7 @@ static void a_crowd_of_readers_is_told_over_several_turns(void **state)
     struct exchange late;
     rig_open(&rig, LIMIT_REQUESTS);
     for (size_t i = 0; i < CROWD; i++) {
-        open_stream_at_once(&rig, &exchanges[i], "/events?schedule=a", NULL);
+        open_stream_at_once(&rig, &exchanges[i], "/events?schedule=a", nullptr);
     }
     fake_loop_settle(&rig.world);
     granted(&rig, "a", 5);
@@ -697,7 +697,7 @@ static void a_crowd_of_readers_costs_half_of_the_time(void **state)
     struct exchange exchanges[CROWD];
     rig_open(&rig, LIMIT_REQUESTS);
     for (size_t i = 0; i < CROWD; i++) {
-        open_stream_at_once(&rig, &exchanges[i], "/events", NULL);
+        open_stream_at_once(&rig, &exchanges[i], "/events", nullptr);
     }
     fake_loop_settle(&rig.world);
     granted(&rig, "a", 5);
@@ -726,7 +726,7 @@ static void refusals_past_the_portion_of_a_turn_are_left_out(void **state)
     struct rig rig;
     struct exchange exchange;
     rig_open(&rig, LIMIT_REQUESTS);
-    open_stream_at_once(&rig, &exchange, "/events", NULL);
+    open_stream_at_once(&rig, &exchange, "/events", nullptr);
     fake_loop_settle(&rig.world);
     size_t before = exchange.unsent;
     for (size_t i = 0; i < 2000; i++) {
@@ -750,14 +750,14 @@ static void a_node_that_cannot_serve_refuses_readers(void **state)
     struct exchange exchange;
     rig_open(&rig, LIMIT_REQUESTS);
     rig.storage.identity.initialised = false; /* the cluster isn't bootstrapped yet */
-    open_stream(&rig, &exchange, "/events", NULL);
+    open_stream(&rig, &exchange, "/events", nullptr);
     assert_int_equal(exchange.status, 503);
     assert_true(exchange_body_has(&exchange, "\"not_ready\""));
     exchange_close(&exchange);
     rig.storage.identity.initialised = true;
     struct lock_table *table = rig.replica.table;
-    rig.replica.table = NULL;
-    open_stream(&rig, &exchange, "/events", NULL);
+    rig.replica.table = nullptr;
+    open_stream(&rig, &exchange, "/events", nullptr);
     assert_int_equal(exchange.status, 503);
     exchange_close(&exchange);
     rig.replica.table = table;
@@ -777,7 +777,7 @@ static void a_stopping_service_ends_its_streams(void **state)
     struct exchange exchange;
     struct exchange late;
     rig_open(&rig, LIMIT_REQUESTS);
-    open_stream_at_once(&rig, &exchange, "/events", NULL);
+    open_stream_at_once(&rig, &exchange, "/events", nullptr);
     granted(&rig, "a", 5);
     fake_loop_settle(&rig.world);
     service_stop(rig.service);
@@ -785,7 +785,7 @@ static void a_stopping_service_ends_its_streams(void **state)
     granted(&rig, "a", 6); /* entries are still applied while the replica closes */
     fake_loop_settle(&rig.world);
     assert_id(&exchange, "6-0", 0);
-    open_stream(&rig, &late, "/events", NULL);
+    open_stream(&rig, &late, "/events", nullptr);
     assert_int_equal(late.status, 503);
     exchange_close(&late);
     fake_loop_pass(&rig.world, EVENT_COMMENT_MS);
@@ -801,14 +801,14 @@ static void types_select_the_events_of_a_reader(void **state)
     struct exchange live;
     struct exchange late;
     rig_open(&rig, LIMIT_REQUESTS);
-    open_stream_at_once(&rig, &live, "/events?types=renewed,expired", NULL);
+    open_stream_at_once(&rig, &live, "/events?types=renewed,expired", nullptr);
     static const enum event_kind kinds[] = {EVENT_GRANTED, EVENT_RENEWED, EVENT_RELEASED, EVENT_EXPIRED};
     for (uint32_t i = 0; i < 4; i++) {
         struct event event = event_of(kinds[i], "a", 7, i);
         happens(&rig, &event);
     }
     service_look_again(rig.service);
-    open_stream_at_once(&rig, &late, "/events?types=released&recent=4", NULL);
+    open_stream_at_once(&rig, &late, "/events?types=released&recent=4", nullptr);
     fake_loop_settle(&rig.world);
     assert_times(&live, "event: ", 2);
     assert_times(&live, "event: renewed\n", 1);
@@ -827,9 +827,9 @@ static void an_unknown_type_is_rejected(void **state)
                                         "/events?types=reset"};
     struct rig rig;
     rig_open(&rig, LIMIT_REQUESTS);
-    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
+    for (size_t i = 0; i < _Countof(paths); i++) {
         struct exchange exchange;
-        open_stream(&rig, &exchange, paths[i], NULL);
+        open_stream(&rig, &exchange, paths[i], nullptr);
         assert_int_equal(exchange.status, 400);
         exchange_close(&exchange);
     }
@@ -844,12 +844,12 @@ static void background_readers_leave_three_quarters_of_the_slots(void **state)
     struct exchange surplus;
     rig_open(&rig, LIMIT_REQUESTS);
     rig.http.load.long_requests_limit = 8;
-    open_stream_at_once(&rig, &readers[0], "/events", NULL);
-    open_stream_at_once(&rig, &readers[1], "/events?background=true", NULL);
-    open_stream(&rig, &surplus, "/events?background=true", NULL);
+    open_stream_at_once(&rig, &readers[0], "/events", nullptr);
+    open_stream_at_once(&rig, &readers[1], "/events?background=true", nullptr);
+    open_stream(&rig, &surplus, "/events?background=true", nullptr);
     assert_int_equal(surplus.status, 503);
     exchange_close(&surplus);
-    open_stream_at_once(&rig, &readers[2], "/events?background=false", NULL);
+    open_stream_at_once(&rig, &readers[2], "/events?background=false", nullptr);
     for (size_t i = 0; i < 3; i++) {
         hang_up(&readers[i]);
     }
@@ -884,5 +884,5 @@ int main(void)
         cmocka_unit_test(a_node_that_cannot_serve_refuses_readers),
         cmocka_unit_test(a_stopping_service_ends_its_streams),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -26,7 +26,7 @@ static const struct command *proposed(struct rig *rig, struct exchange *exchange
 
 static void drop(struct rig *rig, struct exchange *exchange)
 {
-    fake_replica_decide(&rig->replica, OPERATION_NO_LEADER, NULL);
+    fake_replica_decide(&rig->replica, OPERATION_NO_LEADER, nullptr);
     exchange_close(exchange);
 }
 
@@ -66,7 +66,7 @@ static void a_node_without_a_leader_names_the_majority(void **state)
     rig_open(&rig, LIMIT_REQUESTS);
     rig.replica.status = (struct replica_status){.role = REPLICA_CANDIDATE};
     (void)proposed(&rig, &exchange, "POST", "/locks/a", "{\"holder\": \"h\", \"release\": false}");
-    fake_replica_decide(&rig.replica, OPERATION_NOT_READY, NULL);
+    fake_replica_decide(&rig.replica, OPERATION_NOT_READY, nullptr);
     assert_true(exchange_body_has(&exchange, "\"no_leader\"") && exchange_body_has(&exchange, "majority"));
     exchange_close(&exchange);
     rig_close(&rig);
@@ -105,7 +105,7 @@ static void without_tokens_a_host_is_no_admin(void **state)
     };
     struct rig rig;
     rig_open(&rig, LIMIT_REQUESTS);
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct exchange exchange;
         const struct command *command = proposed(&rig, &exchange, "PUT", "/schedules/a/timetable", cases[i].body);
         assert_int_equal(command->put_timetable.declaration.is_admin, cases[i].is_admin);
@@ -179,7 +179,7 @@ static void a_skipped_firing_is_no_warning(void **state)
 static void warnings_are_limited_and_the_rest_is_counted(void **state)
 {
     (void)state;
-    _Static_assert(LIMIT_FIRING_WARNINGS == 100, "as written below");
+    static_assert(LIMIT_FIRING_WARNINGS == 100, "as written below");
     struct rig rig;
     rig_open(&rig, LIMIT_REQUESTS);
     become(&rig, REPLICA_LEADER, true);
@@ -210,7 +210,7 @@ static void miss_under_many_prefixes(struct rig *rig)
 static void further_prefixes_share_one_allowance(void **state)
 {
     (void)state;
-    _Static_assert(LIMIT_WARNING_PREFIXES == 100, "as written below");
+    static_assert(LIMIT_WARNING_PREFIXES == 100, "as written below");
     struct rig rig;
     rig_open(&rig, LIMIT_REQUESTS);
     become(&rig, REPLICA_LEADER, true);
@@ -261,7 +261,7 @@ static void put_timetables_and_policies(struct rig *rig, size_t n)
 static void a_page_with_many_timetables_ends_early(void **state)
 {
     (void)state;
-    _Static_assert(LIMIT_LIST_TIMETABLES == 200, "as written below");
+    static_assert(LIMIT_LIST_TIMETABLES == 200, "as written below");
     static const char *const pages[][2] = {
         {"/timetables", "\"next\":\"s199\"}"},        {"/timetables?after=s199", "[{\"schedule_id\":\"s200\""},
         {"/timetables?after=s000", "\"next\":null}"}, {"/schedules", "\"next\":\"s199\"}"},
@@ -271,7 +271,7 @@ static void a_page_with_many_timetables_ends_early(void **state)
     rig_open(&rig, LIMIT_REQUESTS);
     rig_use_newest_rules(&rig);
     put_timetables_and_policies(&rig, LIMIT_LIST_TIMETABLES + 1);
-    for (size_t i = 0; i < sizeof pages / sizeof pages[0]; i++) {
+    for (size_t i = 0; i < _Countof(pages); i++) {
         struct exchange exchange;
         rig_read(&rig, &exchange, pages[i][0]);
         assert_true(exchange_body_has(&exchange, pages[i][1]));
@@ -295,5 +295,5 @@ int main(void)
         cmocka_unit_test(a_token_prefix_is_one_team),
         cmocka_unit_test(a_page_with_many_timetables_ends_early),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -202,5 +202,5 @@ int main(void)
         cmocka_unit_test(renewals_of_a_batch_are_answered_each),
         cmocka_unit_test(the_largest_batch_fits),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -56,7 +56,7 @@ static void what_keeps_it_from_serving_is_a_503(void **state)
     status->applied_index = 7;
     status->commit_index = 9;
     assert_health(&rig, (struct wanted){503, "unavailable", "[\"catching_up: This node has applied 7 of at least 9 "});
-    status->leader = NULL;
+    status->leader = nullptr;
     assert_health(&rig, (struct wanted){503, "unavailable", "[\"no_leader: "});
     status->waiting = "for a leader"; /* adds nothing to no_leader, so it isn't reported */
     assert_health(&rig, (struct wanted){503, "unavailable", "[\"no_leader: "});
@@ -193,5 +193,5 @@ int main(void)
         cmocka_unit_test(a_stalled_loop_is_told_of_for_a_minute),
         cmocka_unit_test(every_member_can_be_unreachable_at_once),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -296,7 +296,7 @@ static void assert_blames_certificate(const char *name, bool is_blamed)
     static const char *const reads[][3] = {{"/status?prefix=", ".", "\"code\":\"down\""},
                                            {"/status/", ".idle", "\"state\":\"no_host\""},
                                            {"/status/", ".held", "\"state\":\"stuck\""}};
-    for (size_t i = 0; i < sizeof reads / sizeof reads[0]; i++) {
+    for (size_t i = 0; i < _Countof(reads); i++) {
         char path[64];
         (void)snprintf(path, sizeof path, "%s%s%s", reads[i][0], name, reads[i][1]);
         if (!shows(path, reads[i][2])) {
@@ -338,7 +338,7 @@ static void record_host(unsigned number, enum agent_state state)
 static void the_leader_logs_a_limited_number_of_agents(void **state)
 {
     (void)state;
-    _Static_assert(LIMIT_AGENT_LOG_LINES == 100, "as written below");
+    static_assert(LIMIT_AGENT_LOG_LINES == 100, "as written below");
     rig.replica.status.role = REPLICA_LEADER;
     service_look_again(rig.service);
     for (unsigned i = 1; i <= 150; i++) {
@@ -370,5 +370,5 @@ int main(void)
         TEST(notifiers_that_were_not_checked_are_a_problem),
         TEST(a_certificate_is_blamed_for_the_hosts_that_fell_silent_while_it_had_expired),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -50,7 +50,7 @@ static struct frame_health_reason reason(const char *code, const char *node, con
 static void a_report_is_listed_whatever_its_codes(void **state)
 {
     (void)state;
-    struct frame_health_reason reasons[] = {reason("novel", "n2", "A problem."), reason("minor", NULL, "A note.")};
+    struct frame_health_reason reasons[] = {reason("novel", "n2", "A problem."), reason("minor", nullptr, "A note.")};
     reasons[0].alert_after_ms = 1234;
     reasons[0].since_wall_ms = 86400000;
     reasons[0].host = reasons[0].action_host = slice_of("db-2");
@@ -73,10 +73,10 @@ static void a_fault_of_one_member_is_listed_once(void **state)
 {
     (void)state;
     const struct frame_health_reason of_n2[] = {reason("member_clock", "n3", "Repeated."),
-                                                reason("no_leader", NULL, "Cut off."),
+                                                reason("no_leader", nullptr, "Cut off."),
                                                 reason("disk_low", "n2", "Disk of n2.")};
     const struct frame_health_reason of_n3[] = {reason("member_clock", "n3", "Repeated."),
-                                                reason("no_leader", NULL, "Cut off."),
+                                                reason("no_leader", nullptr, "Cut off."),
                                                 reason("disk_low", "n3", "Disk of n3.")};
     const struct frame_health reports[] = {{.reasons = of_n2, .n_reasons = 3}, {.reasons = of_n3, .n_reasons = 3}};
     members[1].health = &reports[0];
@@ -105,7 +105,7 @@ static void a_broken_link_is_listed_if_both_ends_report_it(void **state)
 static void a_report_from_an_election_is_not_listed_after_its_end(void **state)
 {
     (void)state;
-    const struct frame_health_reason reasons[] = {reason("no_leader", NULL, "Electing."),
+    const struct frame_health_reason reasons[] = {reason("no_leader", nullptr, "Electing."),
                                                   reason("disk_low", "n3", "Disk of n3.")};
     const struct frame_health reports[] = {{.reasons = &reasons[0], .n_reasons = 1},
                                            {.reasons = &reasons[1], .n_reasons = 1}};
@@ -163,5 +163,5 @@ int main(void)
         TEST(a_node_reports_after_a_change_and_every_second_without_its_local_reasons),
         TEST(a_change_that_a_client_has_seen_is_reported_at_once),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

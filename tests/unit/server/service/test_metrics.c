@@ -33,7 +33,7 @@ static const char *scraped(struct rig *rig, const char *series)
     assert_int_equal(exchange.status, 200);
     (void)snprintf(start, sizeof start, "\n%s ", series);
     const char *found = strstr((const char *)exchange.answer_body.base, start);
-    if (found != NULL) {
+    if (found != nullptr) {
         found += strlen(start);
         size_t len = strcspn(found, "\n");
         assert_true(len < sizeof value);
@@ -56,7 +56,7 @@ static uint64_t number_of(struct rig *rig, const char *series)
 {
     const char *value = scraped(rig, series);
     assert_true(value[0] != 0);
-    return strtoull(value, NULL, 10);
+    return strtoull(value, nullptr, 10);
 }
 
 /* Only the leader exports the metrics of replicated state. */
@@ -87,7 +87,7 @@ static void ask_undecided(struct rig *rig, const char *const request[3], enum op
 {
     struct exchange exchange;
     rig_ask(rig, &exchange, request[0], request[1], request[2]);
-    fake_replica_decide(&rig->replica, status, NULL);
+    fake_replica_decide(&rig->replica, status, nullptr);
     exchange_close(&exchange);
 }
 
@@ -201,16 +201,16 @@ static void every_family_is_there_from_the_start(void **state)
     assert_true(exchange_has_header(&exchange, "Content-Type: text/plain; version=0.0.4; charset=utf-8\n"));
     const char *body = (const char *)exchange.answer_body.base;
     size_t n = 0;
-    for (const char *at = strstr(body, "# HELP "); at != NULL; at = strstr(at + 1, "# HELP ")) {
+    for (const char *at = strstr(body, "# HELP "); at != nullptr; at = strstr(at + 1, "# HELP ")) {
         n++;
     }
-    assert_int_equal(n, sizeof families / sizeof families[0]);
+    assert_int_equal(n, _Countof(families));
     for (size_t i = 0; i < n; i++) {
         char line[128];
         (void)snprintf(line, sizeof line, "# HELP %s ", families[i].name);
         assert_non_null(strstr(body, line));
         (void)snprintf(line, sizeof line, "\n# TYPE %s %s\n", families[i].name, families[i].type);
-        if (strstr(body, line) == NULL) {
+        if (strstr(body, line) == nullptr) {
             fail_msg("%s", line);
         }
     }
@@ -263,7 +263,7 @@ static void acquires_are_counted_by_how_they_ended(void **state)
     ask_applied(&rig, acquire, &outcome);
     assert_series(&rig, "baton_lock_acquire_total{result=\"granted\"}", "2");
     assert_series(&rig, "baton_lock_acquire_total{result=\"repeated\"}", "2");
-    for (size_t i = 0; i < sizeof refusals / sizeof refusals[0]; i++) {
+    for (size_t i = 0; i < _Countof(refusals); i++) {
         (void)snprintf(series, sizeof series, "baton_lock_acquire_total{result=\"%s\"}",
                        outcome_code_name(refusals[i]));
         assert_series(&rig, series, "0");
@@ -496,7 +496,7 @@ static void the_replica_is_shown(void **state)
     assert_series(&rig, "baton_waiting_requests", "8");
     status->role = REPLICA_FOLLOWER;
     assert_series(&rig, "baton_waiting_requests", "");
-    status->leader = NULL;
+    status->leader = nullptr;
     assert_series(&rig, "baton_raft_has_leader", "0");
     rig_close(&rig);
 }
@@ -595,7 +595,7 @@ static void requests_are_counted_by_method_route_and_code(void **state)
         {"BREW", "/nowhere", "", "{method=\"other\",route=\"none\",code=\"404\"}"},
     };
     rig_open(&rig, LIMIT_REQUESTS);
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         char series[SERIES_BYTES];
         (void)snprintf(series, sizeof series, "baton_http_requests_total%s", rows[i].series);
         assert_series(&rig, series, "");
@@ -762,5 +762,5 @@ int main(void)
         cmocka_unit_test(every_route_and_status_has_a_series_and_the_scrape_stays_small),
         cmocka_unit_test(a_label_that_would_not_fit_is_left_out),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -175,7 +175,7 @@ static void every_read_waits_for_a_barrier_unless_stale_is_asked_for(void **stat
     struct rig rig;
     rig_open(&rig, LIMIT_REQUESTS);
     put_policy(&rig, "a", 1);
-    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
+    for (size_t i = 0; i < _Countof(paths); i++) {
         struct exchange exchange;
         char stale[64];
         rig_ask(&rig, &exchange, "GET", paths[i], "");
@@ -310,7 +310,7 @@ static void what_was_revoked_before_is_not_logged_again(void **state)
     exchange_close(&exchange);
     assert_false(fake_loop_logged(&rig.world, "token=5"));
     assert_true(fake_loop_logged(&rig.world, "token=6 holder=six actor=ops@x reason=\"host died\" force=true\n"));
-    runs[0] = revoked_run(7, NULL); /* the table had no room to store the actor and reason */
+    runs[0] = revoked_run(7, nullptr); /* the table had no room to store the actor and reason */
     outcome = (struct outcome){.code = OUTCOME_DONE, .runs = runs, .n_runs = 1};
     rig_ask_applied(&rig, &exchange, revoke_request, &outcome);
     exchange_close(&exchange);
@@ -387,5 +387,5 @@ int main(void)
         cmocka_unit_test(the_member_that_blocks_a_feature_version_is_named),
         cmocka_unit_test(the_contract_is_served_at_any_time),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -88,7 +88,7 @@ static size_t samples(const struct exchange *exchange, const char *family)
     char start[128];
     size_t n = 0;
     (void)snprintf(start, sizeof start, "\n%s{", family);
-    for (const char *at = strstr((const char *)exchange->answer_body.base, start); at != NULL;
+    for (const char *at = strstr((const char *)exchange->answer_body.base, start); at != nullptr;
          at = strstr(at + 1, start)) {
         n++;
     }
@@ -153,7 +153,7 @@ static void a_lock_is_near_its_deadline_in_the_last_fifth_of_its_time(void **sta
     assert_int_equal(samples(&exchange, "baton_schedule_oldest_lock_timestamp_seconds"), 0);
     exchange_close(&exchange);
     (void)grant(&rig, "a", 1000);
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         char line[128];
         rig_apply(&rig, rows[i].at_ms, &tick);
         scrape(&rig, &exchange);
@@ -278,7 +278,7 @@ static void the_table_may_be_replaced_or_gone_meanwhile(void **state)
     exchange_close(&exchange);
     rig_ask(&rig, &exchange, "GET", "/metrics", "");
     struct lock_table *table = rig.replica.table;
-    rig.replica.table = NULL; /* while a snapshot is being installed */
+    rig.replica.table = nullptr; /* while a snapshot is being installed */
     fake_loop_settle(&rig.world);
     assert_int_equal(exchange.status, 200);
     assert_int_equal(samples(&exchange, "baton_schedule_overdue"), 0);
@@ -325,5 +325,5 @@ int main(void)
         cmocka_unit_test(the_table_may_be_replaced_or_gone_meanwhile),
         cmocka_unit_test(a_node_that_stops_answers_with_what_is_gathered),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -53,7 +53,7 @@ static void a_key_is_made_when_the_client_sent_none(void **state)
     assert_false(slice_equal(key, f.replica.operations[1]->command.acquire.idempotency_key));
     struct outcome outcome = outcome_granted();
     fake_replica_decide(&f.replica, OPERATION_APPLIED, &outcome);
-    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, NULL);
+    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, nullptr);
     assert_true(exchange_has_header(&first, "Idempotency-Key: 000102"));
     assert_int_equal(second.status, 504);
     assert_true(exchange_has_header(&second, "Idempotency-Key: 101112"));
@@ -82,7 +82,7 @@ static void what_was_not_decided_is_503_or_504(void **state)
     };
     struct rig f;
     rig_open(&f, LIMIT_REQUESTS);
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         for (size_t j = 0; j < 3; j++) {
             struct exchange exchange;
             exchange_open(&exchange, requests[j][0], requests[j][1], requests[j][2]);
@@ -91,7 +91,7 @@ static void what_was_not_decided_is_503_or_504(void **state)
             if (is_read) {
                 fake_replica_decide_read(&f.replica, rows[i].status);
             } else {
-                fake_replica_decide(&f.replica, rows[i].status, NULL);
+                fake_replica_decide(&f.replica, rows[i].status, nullptr);
             }
             /* A read changes nothing, so its outcome is never unknown. */
             bool unknown_read = is_read && rows[i].status == OPERATION_UNKNOWN;
@@ -154,7 +154,7 @@ static void a_copy_that_is_not_loaded_answers_nothing(void **state)
     struct exchange exchange;
     rig_open(&f, LIMIT_REQUESTS);
     lock_table_close(f.replica.table);
-    f.replica.table = NULL;
+    f.replica.table = nullptr;
     exchange_open(&exchange, "GET", "/locks/a", "");
     exchange.query[0] = (struct http_pair){slice_of("consistency"), slice_of("stale")};
     exchange.n_query = 1;
@@ -169,7 +169,7 @@ static void a_copy_that_is_not_loaded_answers_nothing(void **state)
 static void hang_up(struct rig *f, struct exchange *exchange, const struct outcome *outcome, const char *key)
 {
     exchange_open(exchange, "POST", "/locks/a", ACQUIRE_BODY);
-    if (key != NULL) {
+    if (key != nullptr) {
         exchange_add_header(exchange, "Idempotency-Key", key);
     }
     service_request(f->service, exchange);
@@ -197,7 +197,7 @@ static void a_grant_that_nobody_can_claim_is_released_as_abandoned(void **state)
     struct exchange exchange;
     struct outcome outcome = outcome_granted();
     rig_open(&f, LIMIT_REQUESTS);
-    hang_up(&f, &exchange, &outcome, NULL);
+    hang_up(&f, &exchange, &outcome, nullptr);
     assert_int_equal(exchange.status, 504); /* a client that is still reading must not start the job */
     /* The response must not reveal the grant's idempotency key (the first one generated), or the client could claim the
      * grant. */
@@ -218,16 +218,16 @@ static void giving_back_is_repeated_until_it_is_decided_or_over(void **state)
     struct exchange exchange;
     struct outcome outcome = outcome_granted();
     rig_open(&f, LIMIT_REQUESTS);
-    hang_up(&f, &exchange, &outcome, NULL);
+    hang_up(&f, &exchange, &outcome, nullptr);
     exchange_close(&exchange);
     for (int i = 0; i < 3; i++) {
-        fake_replica_decide(&f.replica, i == 1 ? OPERATION_UNKNOWN : OPERATION_NO_LEADER, NULL);
+        fake_replica_decide(&f.replica, i == 1 ? OPERATION_UNKNOWN : OPERATION_NO_LEADER, nullptr);
         assert_int_equal(f.replica.n_operations, 0);
         fake_loop_pass(&f.world, 500);
         assert_int_equal(f.replica.n_operations, 1);
     }
     fake_loop_pass(&f.world, 60000); /* the grant has expired */
-    fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL);
+    fake_replica_decide(&f.replica, OPERATION_NO_LEADER, nullptr);
     fake_loop_pass(&f.world, 60000);
     rig_close(&f);
 }
@@ -243,7 +243,7 @@ static void a_grant_that_can_be_claimed_stays(void **state)
     assert_int_equal(exchange.status, 201);
     exchange_close(&exchange);
     outcome = (struct outcome){.code = OUTCOME_CAPACITY};
-    hang_up(&f, &exchange, &outcome, NULL);
+    hang_up(&f, &exchange, &outcome, nullptr);
     assert_int_equal(exchange.status, 507);
     exchange_close(&exchange);
     rig_close(&f);
@@ -258,22 +258,22 @@ static void only_an_acquire_without_a_key_or_a_wait_is_repeated(void **state)
         const char *path, *body, *key;
         bool is_repeated;
     } rows[] = {
-        {"/locks/a", ACQUIRE_BODY, NULL, true},
+        {"/locks/a", ACQUIRE_BODY, nullptr, true},
         {"/locks/a", ACQUIRE_BODY, "mine", false},
-        {"/locks/a", "{\"holder\": \"h\", \"ttl_ms\": 60000, \"wait_ms\": 1000}", NULL, false},
-        {"/locks/a/renew", "{\"token\": 1}", NULL, false},
+        {"/locks/a", "{\"holder\": \"h\", \"ttl_ms\": 60000, \"wait_ms\": 1000}", nullptr, false},
+        {"/locks/a/renew", "{\"token\": 1}", nullptr, false},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct rig f;
         struct exchange exchange;
         rig_open(&f, LIMIT_REQUESTS);
         exchange_open(&exchange, "POST", rows[i].path, rows[i].body);
-        if (rows[i].key != NULL) {
+        if (rows[i].key != nullptr) {
             exchange_add_header(&exchange, "Idempotency-Key", rows[i].key);
         }
         service_request(f.service, &exchange);
         assert_int_equal(f.replica.operations[0]->repeats_if_unknown, rows[i].is_repeated);
-        fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL);
+        fake_replica_decide(&f.replica, OPERATION_NO_LEADER, nullptr);
         exchange_close(&exchange);
         rig_close(&f);
     }
@@ -287,7 +287,7 @@ static void the_grant_that_a_repeat_finds_is_released_if_the_client_has_left(voi
     struct outcome outcome = outcome_granted();
     outcome.repeated = true;
     rig_open(&f, LIMIT_REQUESTS);
-    hang_up(&f, &exchange, &outcome, NULL);
+    hang_up(&f, &exchange, &outcome, nullptr);
     exchange_close(&exchange);
     expect_given_back(&f);
     rig_close(&f);
@@ -298,12 +298,12 @@ static void the_grant_that_a_repeat_finds_is_released_if_the_client_has_left(voi
 static void hang_up_unknown(struct rig *f, struct exchange *exchange, const char *key)
 {
     exchange_open(exchange, "POST", "/locks/a", "{\"holder\": \"h\", \"ttl_ms\": 60000, \"metadata\": {\"b\": 1}}");
-    if (key != NULL) {
+    if (key != nullptr) {
         exchange_add_header(exchange, "Idempotency-Key", key);
     }
     service_request(f->service, exchange);
     exchange->is_gone = true;
-    fake_replica_decide(&f->replica, OPERATION_UNKNOWN, NULL);
+    fake_replica_decide(&f->replica, OPERATION_UNKNOWN, nullptr);
     assert_int_equal(exchange->status, 504);
 }
 
@@ -325,17 +325,17 @@ static void a_grant_that_may_be_there_is_asked_for_and_released(void **state)
     struct rig f;
     struct exchange exchange;
     rig_open(&f, LIMIT_REQUESTS);
-    hang_up_unknown(&f, &exchange, NULL);
+    hang_up_unknown(&f, &exchange, nullptr);
     /* The key is withheld, so a client that is still reading can't claim the grant. */
     assert_false(exchange_body_has(&exchange, "\"000102"));
     assert_true(exchange_body_has(&exchange, "\"101112"));
     exchange_close(&exchange);
     assert_asks_again(&f);
-    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, NULL);
+    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, nullptr);
     assert_int_equal(f.replica.n_operations, 0);
     fake_loop_pass(&f.world, 500);
     assert_asks_again(&f);
-    fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL);
+    fake_replica_decide(&f.replica, OPERATION_NO_LEADER, nullptr);
     fake_loop_pass(&f.world, 500);
     assert_asks_again(&f);
     struct outcome outcome = outcome_granted();
@@ -348,7 +348,7 @@ static void a_grant_that_may_be_there_is_asked_for_and_released(void **state)
     assert_int_equal(command->release.token, 77);
     assert_true(command->release.has_outcome && command->release.outcome == RUN_ABANDONED);
     assert_true(fake_loop_logged(&f.world, "grant released"));
-    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, NULL); /* the release is retried as usual */
+    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, nullptr); /* the release is retried as usual */
     fake_loop_pass(&f.world, 500);
     struct outcome released = {.code = OUTCOME_DONE};
     assert_int_equal(f.replica.operations[0]->command.kind, COMMAND_RELEASE);
@@ -362,17 +362,17 @@ static void the_search_for_a_grant_ends_on_refusal_or_expiry(void **state)
     struct rig f;
     struct exchange exchange;
     rig_open(&f, LIMIT_REQUESTS);
-    hang_up_unknown(&f, &exchange, NULL);
+    hang_up_unknown(&f, &exchange, nullptr);
     exchange_close(&exchange);
     struct outcome refused = {.code = OUTCOME_GRANT_ENDED};
     fake_replica_decide(&f.replica, OPERATION_APPLIED, &refused);
     assert_int_equal(service_pending(f.service), 0);
-    hang_up_unknown(&f, &exchange, NULL);
+    hang_up_unknown(&f, &exchange, nullptr);
     exchange_close(&exchange);
     fake_loop_pass(&f.world, 60000);
-    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, NULL);
+    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, nullptr);
     assert_int_equal(service_pending(f.service), 0);
-    hang_up_unknown(&f, &exchange, NULL);
+    hang_up_unknown(&f, &exchange, nullptr);
     exchange_close(&exchange);
     service_stop(f.service);
     struct outcome outcome = outcome_granted();
@@ -391,18 +391,18 @@ static void a_claimable_grant_is_not_searched_for(void **state)
     exchange_close(&exchange);
     exchange_open(&exchange, "POST", "/locks/a", ACQUIRE_BODY); /* this client stays connected */
     service_request(f.service, &exchange);
-    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, NULL);
+    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, nullptr);
     assert_true(exchange_has_header(&exchange, "Idempotency-Key: 000102"));
     exchange_close(&exchange);
     exchange_open(&exchange, "POST", "/locks/a/renew", "{\"token\": 1}");
     service_request(f.service, &exchange);
     exchange.is_gone = true;
-    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, NULL);
+    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, nullptr);
     exchange_close(&exchange);
     exchange_open(&exchange, "POST", "/locks/a", ACQUIRE_BODY); /* this acquire certainly fails */
     service_request(f.service, &exchange);
     exchange.is_gone = true;
-    fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL);
+    fake_replica_decide(&f.replica, OPERATION_NO_LEADER, nullptr);
     assert_int_equal(exchange.status, 503);
     exchange_close(&exchange);
     rig_close(&f);
@@ -416,15 +416,15 @@ static void past_the_bound_of_give_backs_a_grant_stays(void **state)
     struct outcome outcome = outcome_granted();
     rig_open(&f, LIMIT_REQUESTS);
     for (size_t i = 0; i < LIMIT_GIVE_BACKS; i++) {
-        hang_up(&f, &exchange, &outcome, NULL);
+        hang_up(&f, &exchange, &outcome, nullptr);
         assert_int_equal(exchange.status, 504);
         exchange_close(&exchange);
-        fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL); /* the give-back now waits for its next attempt */
+        fake_replica_decide(&f.replica, OPERATION_NO_LEADER, nullptr); /* the give-back now waits for its next attempt */
     }
-    hang_up(&f, &exchange, &outcome, NULL);
+    hang_up(&f, &exchange, &outcome, nullptr);
     assert_int_equal(exchange.status, 201);
     exchange_close(&exchange);
-    hang_up_unknown(&f, &exchange, NULL);
+    hang_up_unknown(&f, &exchange, nullptr);
     exchange_close(&exchange);
     assert_int_equal(service_pending(f.service), LIMIT_GIVE_BACKS);
     service_stop(f.service);
@@ -439,7 +439,7 @@ static void form_send(struct rig *f, struct exchange *exchange, const char *form
 {
     exchange_open(exchange, "POST", "/locks/a", form);
     exchange_add_header(exchange, "Content-Type", "application/x-www-form-urlencoded");
-    if (header.name != NULL) {
+    if (header.name != nullptr) {
         exchange_add_header(exchange, header.name, header.value);
     }
     service_request(f->service, exchange);
@@ -458,14 +458,14 @@ static void only_a_form_without_a_key_waits_for_a_leader(void **state)
         {SCRIPT_FORM, {"Idempotency-Key", "mine"}, false},
         {ACQUIRE_BODY, {0}, false}, /* curl -d labels JSON as a form too */
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct rig f;
         struct exchange exchange;
         rig_open(&f, LIMIT_REQUESTS);
         form_send(&f, &exchange, rows[i].body, rows[i].header);
         assert_int_equal(f.replica.operations[0]->waits_for_leader, rows[i].waits);
-        assert_int_equal(f.replica.operations[0]->is_abandoned != NULL, rows[i].waits);
-        fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL);
+        assert_int_equal(f.replica.operations[0]->is_abandoned != nullptr, rows[i].waits);
+        fake_replica_decide(&f.replica, OPERATION_NO_LEADER, nullptr);
         exchange_close(&exchange);
         rig_close(&f);
     }
@@ -474,7 +474,7 @@ static void only_a_form_without_a_key_waits_for_a_leader(void **state)
 static void form_gets_504(struct rig *f, struct exchange *exchange, const char *form, struct http_header header)
 {
     form_send(f, exchange, form, header);
-    fake_replica_decide(&f->replica, OPERATION_UNKNOWN, NULL);
+    fake_replica_decide(&f->replica, OPERATION_UNKNOWN, nullptr);
     assert_int_equal(exchange->status, 504);
 }
 
@@ -508,19 +508,19 @@ static void a_scripts_grant_is_released_even_after_its_expiry(void **state)
     form_gets_504(&f, &exchange, SCRIPT_FORM, (struct http_header){0});
     exchange_close(&exchange);
     fake_loop_pass(&f.world, hour_ms);
-    fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL);
+    fake_replica_decide(&f.replica, OPERATION_NO_LEADER, nullptr);
     fake_loop_pass(&f.world, 500);
     const struct outcome ended = {.code = OUTCOME_GRANT_ENDED, .has_run = true, .run.token = 77};
     fake_replica_decide(&f.replica, OPERATION_APPLIED, &ended);
     fake_loop_pass(&f.world, hour_ms);
-    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, NULL);
+    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, nullptr);
     fake_loop_pass(&f.world, 500);
     expect_given_back(&f);
 
     form_gets_504(&f, &exchange, SCRIPT_FORM, (struct http_header){0});
     exchange_close(&exchange);
     fake_loop_pass(&f.world, 24 * hour_ms);
-    fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL);
+    fake_replica_decide(&f.replica, OPERATION_NO_LEADER, nullptr);
     assert_int_equal(service_pending(f.service), 0);
     rig_close(&f);
 }
@@ -551,7 +551,7 @@ static void giving_back_does_not_declare_the_old_timetable_again(void **state)
     rig_open(&f, LIMIT_REQUESTS);
     form_send(&f, &exchange, SCRIPT_FORM "&cron=0+3+*+*+*&timezone=UTC", (struct http_header){0});
     assert_non_null(f.replica.operations[0]->command.acquire.declaration);
-    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, NULL);
+    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, nullptr);
     exchange_close(&exchange);
     assert_null(f.replica.operations[0]->command.acquire.declaration);
     const struct outcome granted = outcome_granted();
@@ -571,7 +571,7 @@ static void other_forms_can_retry_with_the_key_of_their_504(void **state)
         {SCRIPT_FORM, {"Idempotency-Key", "000102"}},
         {"ttl=1m&holder=h", {0}},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct rig f;
         struct exchange exchange;
         rig_open(&f, LIMIT_REQUESTS);
@@ -642,7 +642,7 @@ static void fetch_metadata_other_than_the_mode_tells_a_browser(void **state)
     static const char *const names[] = {"Sec-Fetch-Site", "Sec-Fetch-Mode", "sec-fetch-dest", "Sec-Fetch-Tomorrow"};
     struct rig f;
     rig_open(&f, LIMIT_REQUESTS);
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; i < _Countof(names); i++) {
         struct exchange exchange;
         exchange_open(&exchange, "GET", "/health/live", "");
         exchange.headers[0].value = "evil.example";
@@ -679,7 +679,7 @@ static void a_user_agent_tells_a_browser_only_on_a_read_of_data(void **state)
     struct rig f;
     rig_open(&f, LIMIT_REQUESTS);
     service_detach(f.service); /* so a request that passes gets its response at once */
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct exchange exchange;
         exchange_open(&exchange, rows[i].method, rows[i].path, "");
         exchange.headers[0].value = "locks.example";
@@ -768,7 +768,7 @@ static void the_leaders_address_is_looked_up_again_when_told_and_after_a_second(
     service_request(f.service, &exchange);
     assert_true(exchange_has_header(&exchange, "Baton-Leader: 10.0.0.3:7420\n"));
     exchange_close(&exchange);
-    f.replica.status.leader_http = NULL;
+    f.replica.status.leader_http = nullptr;
     fake_loop_pass(&f.world, 1000);
     exchange_open(&exchange, "GET", "/health/live", "");
     service_request(f.service, &exchange);
@@ -809,5 +809,5 @@ int main(void)
         cmocka_unit_test(a_stopping_service_refuses_and_gives_nothing_back),
         cmocka_unit_test(the_leaders_address_is_looked_up_again_when_told_and_after_a_second),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

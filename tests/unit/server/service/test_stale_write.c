@@ -72,7 +72,7 @@ static void requests_with_a_fencing_token_are_never_dropped(void **state)
         {.kind = COMMAND_RELEASE, .release = {.token = 7}},
         {.kind = COMMAND_REVOKE, .revoke = {.token = 7}},
     };
-    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+    for (size_t i = 0; i < _Countof(commands); i++) {
         assert_false(is_dropped(0, &commands[i], &(struct exchange){.is_gone = true, .age_ms = 5000}));
     }
 }
@@ -87,5 +87,5 @@ int main(void)
         cmocka_unit_test(an_old_write_is_dropped_even_if_no_close_arrived),
         cmocka_unit_test(requests_with_a_fencing_token_are_never_dropped),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

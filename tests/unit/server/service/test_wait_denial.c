@@ -24,7 +24,7 @@ static void load_tokens(const char *text)
     struct tokens *newer;
     struct error_text error;
     assert_int_equal(tokens_parse(slice_of(text), &newer, &error), ERROR_NONE);
-    if (tokens == NULL) {
+    if (tokens == nullptr) {
         tokens = newer;
     } else {
         tokens_replace(&tokens, newer);
@@ -36,7 +36,7 @@ static int setup(void **state)
 {
     (void)state;
     rig_open(&rig, LIMIT_REQUESTS);
-    tokens = NULL;
+    tokens = nullptr;
     load_tokens("t lock a* " ABC);
     exchange_open(&exchange, "POST", "/locks/a", WAIT_BODY);
     exchange_add_header(&exchange, "Authorization", "Bearer abc");
@@ -103,7 +103,7 @@ static void a_grant_that_may_exist_is_found_and_released(void **state)
     (void)state;
     const struct outcome granted = outcome_granted();
     wait_and_lose_the_token();
-    fake_replica_decide(&rig.replica, OPERATION_UNKNOWN, NULL);
+    fake_replica_decide(&rig.replica, OPERATION_UNKNOWN, nullptr);
     assert_int_equal(exchange.status, 401);
     fake_replica_decide(&rig.replica, OPERATION_APPLIED, &granted);
     assert_released();
@@ -132,5 +132,5 @@ int main(void)
         TEST(a_grant_that_may_exist_is_found_and_released),
         TEST(a_grant_under_the_clients_key_is_withheld_but_not_released),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

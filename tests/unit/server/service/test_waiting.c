@@ -17,7 +17,7 @@
 static void wait_for(struct rig *rig, struct exchange *exchange, const char *key)
 {
     exchange_open(exchange, "POST", "/locks/a", WAIT_BODY);
-    if (key != NULL) {
+    if (key != nullptr) {
         exchange_add_header(exchange, "Idempotency-Key", key);
     }
     service_request(rig->service, exchange);
@@ -29,7 +29,7 @@ static size_t times_logged(const struct rig *rig, const char *text)
     size_t n = 0;
     const uint8_t *at = rig->world.log.base;
     const uint8_t *end = at + rig->world.log.len;
-    while (at != NULL && (at = memmem(at, (size_t)(end - at), text, strlen(text))) != NULL) {
+    while (at != nullptr && (at = memmem(at, (size_t)(end - at), text, strlen(text))) != nullptr) {
         n++;
         at++;
     }
@@ -43,7 +43,7 @@ static void wait_ms_is_passed_to_the_replica(void **state)
     struct exchange exchange;
     struct outcome outcome = outcome_granted();
     rig_open(&rig, LIMIT_REQUESTS);
-    wait_for(&rig, &exchange, NULL);
+    wait_for(&rig, &exchange, nullptr);
     assert_int_equal(rig.replica.operations[0]->wait_ms, 90000);
     assert_non_null(exchange.gone);
     fake_replica_decide(&rig.replica, OPERATION_APPLIED, &outcome);
@@ -65,7 +65,7 @@ static void a_refusal_after_the_wait_is_logged_once(void **state)
     struct grant_view holder = {.schedule_id = slice_of("a"), .holder = slice_of("other"), .remaining_ms = 9};
     struct outcome outcome = {.code = OUTCOME_LOCK_HELD, .holders = &holder, .n_holders = 1};
     rig_open(&rig, LIMIT_REQUESTS);
-    wait_for(&rig, &exchange, NULL);
+    wait_for(&rig, &exchange, nullptr);
     fake_loop_pass(&rig.world, 90000);
     assert_int_equal(times_logged(&rig, "schedule a skipped"), 0);
     fake_replica_decide(&rig.replica, OPERATION_APPLIED, &outcome);
@@ -81,13 +81,13 @@ static void a_waiter_that_hangs_up_leaves_the_queue(void **state)
     struct rig rig;
     struct exchange exchange;
     rig_open(&rig, LIMIT_REQUESTS);
-    wait_for(&rig, &exchange, NULL);
+    wait_for(&rig, &exchange, nullptr);
     struct operation *operation = rig.replica.operations[0];
     fake_exchange_hang_up(&exchange);
     assert_int_equal(rig.replica.cancels, 1);
     assert_ptr_equal(rig.replica.cancelled, operation);
     assert_int_equal(exchange.answers, 0); /* the acquire may already be in a log entry */
-    fake_replica_decide(&rig.replica, OPERATION_CANCELLED, NULL);
+    fake_replica_decide(&rig.replica, OPERATION_CANCELLED, nullptr);
     assert_int_equal(exchange.status, 503);
     assert_int_equal(service_pending(rig.service), 0);
     assert_int_equal(rig.replica.n_operations, 0); /* there is nothing to give back */
@@ -103,7 +103,7 @@ static void a_grant_that_comes_too_late_is_given_back(void **state)
     struct exchange exchange;
     struct outcome outcome = outcome_granted();
     rig_open(&rig, LIMIT_REQUESTS);
-    wait_for(&rig, &exchange, NULL);
+    wait_for(&rig, &exchange, nullptr);
     fake_exchange_hang_up(&exchange);
     fake_replica_decide(&rig.replica, OPERATION_APPLIED, &outcome);
     assert_int_equal(exchange.status, 504);
@@ -141,9 +141,9 @@ static void an_acquire_that_may_be_granted_is_asked_for_without_waiting(void **s
     struct rig rig;
     struct exchange exchange;
     rig_open(&rig, LIMIT_REQUESTS);
-    wait_for(&rig, &exchange, NULL);
+    wait_for(&rig, &exchange, nullptr);
     fake_exchange_hang_up(&exchange);
-    fake_replica_decide(&rig.replica, OPERATION_UNKNOWN, NULL);
+    fake_replica_decide(&rig.replica, OPERATION_UNKNOWN, nullptr);
     assert_int_equal(exchange.status, 504);
     exchange_close(&exchange);
     assert_int_equal(rig.replica.n_operations, 1);
@@ -163,14 +163,14 @@ static void thousands_that_wait_are_answered_when_it_stops(void **state)
     assert_non_null(exchanges);
     rig_open(&rig, LIMIT_REQUESTS);
     for (size_t i = 0; i < FAKE_PENDING; i++) {
-        wait_for(&rig, &exchanges[i], NULL);
+        wait_for(&rig, &exchanges[i], nullptr);
     }
     service_stop(rig.service);
     for (size_t i = 0; i < FAKE_PENDING; i += 3) {
         fake_exchange_hang_up(&exchanges[i]); /* the replica is still attached, and gets the cancellation */
     }
     for (size_t i = 0; i < FAKE_PENDING; i++) {
-        fake_replica_decide(&rig.replica, i % 2 == 0 ? OPERATION_NO_LEADER : OPERATION_UNKNOWN, NULL);
+        fake_replica_decide(&rig.replica, i % 2 == 0 ? OPERATION_NO_LEADER : OPERATION_UNKNOWN, nullptr);
     }
     service_detach(rig.service);
     assert_int_equal(service_pending(rig.service), 0);
@@ -218,5 +218,5 @@ int main(void)
         cmocka_unit_test(thousands_that_wait_are_answered_when_it_stops),
         cmocka_unit_test(a_lock_shows_how_many_wait_for_it),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -29,11 +29,11 @@ static void told_note(void *arg, const char *sentence)
 struct member *member_new(struct world *world)
 {
     struct member *member = calloc(1, sizeof *member);
-    CHECK(member != NULL);
+    CHECK(member != nullptr);
     member->world = world;
     member->segment_bytes = MEMBER_SEGMENT;
     member->states = calloc(MEMBER_STATES, sizeof *member->states);
-    CHECK(member->states != NULL);
+    CHECK(member->states != nullptr);
     member->states[0].last = 1; /* what bootstrap leaves */
     member->n_states = 1;
     member->next_content = 1;
@@ -47,7 +47,7 @@ struct member *member_new(struct world *world)
 static uint8_t *content_fill(uint32_t content, size_t bytes)
 {
     uint8_t *base = malloc(bytes + 4);
-    CHECK(base != NULL);
+    CHECK(base != nullptr);
     for (size_t i = 0; i < bytes; i++) {
         base[i] = (uint8_t)(content * 31u + i * 7u);
     }
@@ -129,7 +129,7 @@ void member_start(struct member *member)
     }
     assert_int_equal(error, ERROR_NONE);
     const struct storage_identity *identity = storage_identity(member->storage);
-    if (identity == NULL || !identity->initialised) {
+    if (identity == nullptr || !identity->initialised) {
         assert_int_equal(member_bootstrap(member), ERROR_NONE);
     }
     world_run(member->world);
@@ -153,7 +153,7 @@ static void told_closed(void *arg)
 {
     struct member *member = arg;
     member->closed = true;
-    member->storage = NULL;
+    member->storage = nullptr;
 }
 
 void member_close(struct member *member, bool orderly)
@@ -173,9 +173,9 @@ void member_stop(struct member *member, bool orderly)
 void member_crash(struct member *member, enum world_crash how)
 {
     world_crash(member->world, how);
-    if (member->storage != NULL) {
+    if (member->storage != nullptr) {
         storage_crash(member->storage);
-        member->storage = NULL;
+        member->storage = nullptr;
     }
     assert_null(member->world->timers);
     requests_free(member);
@@ -183,7 +183,7 @@ void member_crash(struct member *member, enum world_crash how)
 
 void member_free(struct member *member)
 {
-    if (member->storage != NULL) {
+    if (member->storage != nullptr) {
         member_stop(member, true);
     }
     requests_free(member);
@@ -230,7 +230,7 @@ void member_append(struct member *member, uint64_t first_index, size_t n_entries
     *request = (struct request){.member = member, .n_entries = n_entries, .number = (unsigned)member->n_requests};
     member->n_requests++;
     request->entries = calloc(n_entries, sizeof *request->entries);
-    CHECK(request->entries != NULL);
+    CHECK(request->entries != nullptr);
     for (size_t i = 0; i < n_entries; i++) {
         uint32_t content = member->next_content++;
         struct state *state = state_push(member);

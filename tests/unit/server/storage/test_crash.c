@@ -16,7 +16,7 @@
 
 static bool over(const struct member *member)
 {
-    return member->fatals > 0 || member->world->stopped || member->storage == NULL;
+    return member->fatals > 0 || member->world->stopped || member->storage == nullptr;
 }
 
 static bool fill(struct member *member, int n, size_t bytes)
@@ -391,5 +391,5 @@ int main(void)
         cmocka_unit_test(a_crash_in_bootstrap_begins_it_anew),
         cmocka_unit_test(random_workloads_lose_nothing),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

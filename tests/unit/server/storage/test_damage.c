@@ -46,7 +46,7 @@ static void whole_life(struct member *member)
 static int setup(void **state)
 {
     struct damage *d = calloc(1, sizeof *d);
-    CHECK(d != NULL);
+    CHECK(d != nullptr);
     world_init(&d->world, 5);
     d->member = member_new(&d->world);
     member_start(d->member);
@@ -107,7 +107,7 @@ static enum error look(struct damage *d, struct error_text *text)
         assert_int_equal(loaded.term, d->term);
         assert_int_equal(loaded.snapshot.index, d->snapshot);
     }
-    if (storage != NULL) {
+    if (storage != nullptr) {
         storage_crash(storage);
     }
     assert_int_equal(d->world.count, count);
@@ -161,7 +161,7 @@ static void missing(struct damage *d, const char *path)
     world_restore(&d->world, d->image);
     world_remove(&d->world, path);
     assert_int_equal(try_open(d), ERROR_CORRUPT);
-    if (strstr(d->member->text.text, path) == NULL) {
+    if (strstr(d->member->text.text, path) == nullptr) {
         print_error("%s isn't named: %s\n", path, d->member->text.text);
     }
     assert_non_null(strstr(d->member->text.text, path));
@@ -249,12 +249,12 @@ static void each_file_truncated_anywhere_is_refused(void **state)
         char path[64];
         (void)snprintf(path, sizeof path, "%s", d->world.now[i].path);
         const struct world_file *file = d->world.now[i].file;
-        if (file == NULL || path[0] == 0) {
+        if (file == nullptr || path[0] == 0) {
             continue;
         }
         size_t len = file->now_len;
         const size_t cuts[] = {0, 1, 55, 56, 79, 80, 100, 512, 4095, 4096, 4097, 4180, 8191, len / 2, len - 1};
-        for (size_t j = 0; j < sizeof cuts / sizeof cuts[0]; j++) {
+        for (size_t j = 0; j < _Countof(cuts); j++) {
             if (cuts[j] < len) {
                 truncate_at(d, path, cuts[j]);
             }
@@ -320,7 +320,7 @@ static void flips(struct damage *d, const char *path, unsigned counts[2])
             world_restore(&d->world, d->image);
         } else {
             assert_int_equal(error, ERROR_CORRUPT);
-            if (strstr(d->member->text.text, path) == NULL || strstr(d->member->text.text, "offset") == NULL) {
+            if (strstr(d->member->text.text, path) == nullptr || strstr(d->member->text.text, "offset") == nullptr) {
                 print_error("%s flipped at %zu isn't named: %s\n", path, at, d->member->text.text);
             }
             assert_non_null(strstr(d->member->text.text, path));
@@ -338,7 +338,7 @@ static void each_file_flipped_anywhere_is_refused_or_unharmed(void **state)
         world_restore(&d->world, d->image);
         char path[64];
         (void)snprintf(path, sizeof path, "%s", d->world.now[i].path);
-        if (d->world.now[i].file != NULL && path[0] != 0) {
+        if (d->world.now[i].file != nullptr && path[0] != 0) {
             flips(d, path, counts);
         }
     }
@@ -397,7 +397,7 @@ static void put_of_another(struct damage *d, const char *path, bool other_cluste
     size_t checksum_at = is_slot(path) ? 80 : storage_name_number(path + 4, ".segment", &number) ? 72 : 136;
     uint8_t *copy = malloc(file->now_len);
     size_t len = file->now_len;
-    CHECK(copy != NULL);
+    CHECK(copy != nullptr);
     memcpy(copy, old, len);
     storage_prefix_encode(copy, kind, &owner);
     bytes_put_u64(copy + checksum_at, checksum_64(copy, checksum_at));
@@ -447,7 +447,7 @@ static void a_foreign_segment_above_the_highest_is_refused_and_left_there(void *
     struct storage_owner owner = d->owner;
     char path[STORAGE_PATH_BYTES];
     uint8_t *segment = calloc(1, MEMBER_SEGMENT);
-    CHECK(segment != NULL);
+    CHECK(segment != nullptr);
     owner.cluster_id[3] ^= 1;
     segment_path(path, d->highest + 1);
     storage_segment_header_encode(segment, d->highest + 1, MEMBER_SEGMENT, &owner);
@@ -540,7 +540,7 @@ static void leftovers_are_removed_and_strangers_left_alone(void **state)
                                above};
     const char *strangers[] = {"README", "log/notes.txt", "snapshot/0003.snapshot", "log/0000000000000000000x.segment"};
     uint8_t *empty = calloc(1, MEMBER_SEGMENT);
-    CHECK(empty != NULL);
+    CHECK(empty != nullptr);
     segment_path(above, d->highest + 1);
     for (int i = 0; i < 6; i++) {
         world_put(&d->world, leftovers[i], empty, i == 5 ? MEMBER_SEGMENT : 10);
@@ -609,5 +609,5 @@ int main(void)
         TEST(leftovers_are_removed_and_strangers_left_alone),
         TEST(a_failed_read_at_start_is_told_and_changes_nothing),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

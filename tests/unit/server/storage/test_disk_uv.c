@@ -59,7 +59,7 @@ static int64_t rig_wall(void *impl)
 static void rig_random(void *impl, void *bytes, size_t len)
 {
     (void)impl;
-    assert_int_equal(uv_random(NULL, NULL, bytes, len, 0, NULL), 0);
+    assert_int_equal(uv_random(nullptr, nullptr, bytes, len, 0, nullptr), 0);
 }
 
 static void timer_told(uv_timer_t *uv)
@@ -72,7 +72,7 @@ static struct timer *rig_timer_open(void *impl, void (*fired)(void *arg), void *
 {
     struct rig *rig = impl;
     struct timer *timer = calloc(1, sizeof *timer);
-    CHECK(timer != NULL);
+    CHECK(timer != nullptr);
     timer->fired = fired;
     timer->arg = arg;
     assert_int_equal(uv_timer_init(&rig->uv, &timer->uv), 0);
@@ -120,10 +120,10 @@ static void rig_post_cancel(void *impl, struct post *post)
 {
     struct rig *rig = impl;
     struct post **link = &rig->posts;
-    while (*link != NULL && *link != post) {
+    while (*link != nullptr && *link != post) {
         link = &(*link)->next;
     }
-    if (*link != NULL) {
+    if (*link != nullptr) {
         *link = post->next;
     }
     post->queued = 0;
@@ -132,7 +132,7 @@ static void rig_post_cancel(void *impl, struct post *post)
 static void prepare_told(uv_prepare_t *prepare)
 {
     struct rig *rig = prepare->data;
-    while (rig->posts != NULL) {
+    while (rig->posts != nullptr) {
         struct post *post = rig->posts;
         rig->posts = post->next;
         post->queued = 0;
@@ -159,7 +159,7 @@ static void rig_work(void *impl, struct work *work)
 {
     struct rig *rig = impl;
     uv_work_t *uv = calloc(1, sizeof *uv);
-    CHECK(uv != NULL);
+    CHECK(uv != nullptr);
     uv->data = work;
     assert_int_equal(uv_queue_work(&rig->uv, uv, work_run, work_done), 0);
 }
@@ -169,9 +169,9 @@ static void rig_work(void *impl, struct work *work)
 static int setup(void **state)
 {
     struct rig *rig = calloc(1, sizeof *rig);
-    CHECK(rig != NULL);
+    CHECK(rig != nullptr);
     const char *base = getenv("TMPDIR");
-    (void)snprintf(rig->directory, sizeof rig->directory, "%.40s/baton-XXXXXX", base == NULL ? "/tmp" : base);
+    (void)snprintf(rig->directory, sizeof rig->directory, "%.40s/baton-XXXXXX", base == nullptr ? "/tmp" : base);
     assert_non_null(mkdtemp(rig->directory));
     (void)snprintf(rig->data, sizeof rig->data, "%s/data", rig->directory);
     assert_int_equal(uv_loop_init(&rig->uv), 0);
@@ -231,8 +231,8 @@ static int teardown(void **state)
     if (rig->disk_open) {
         disk_shut(rig);
     }
-    uv_close((uv_handle_t *)&rig->prepare, NULL);
-    uv_close((uv_handle_t *)&rig->idle, NULL);
+    uv_close((uv_handle_t *)&rig->prepare, nullptr);
+    uv_close((uv_handle_t *)&rig->idle, nullptr);
     (void)uv_run(&rig->uv, UV_RUN_DEFAULT);
     assert_int_equal(uv_loop_close(&rig->uv), 0);
     assert_int_equal(nftw(rig->directory, remove_one, 16, FTW_DEPTH | FTW_PHYS), 0);
@@ -303,7 +303,7 @@ static void the_lock_is_held_until_the_disk_is_closed(void **state)
     assert_int_equal(second.lock(second.impl, "lock", &os_error), ERROR_LOCKED);
     disk_shut(rig);
     assert_int_equal(second.lock(second.impl, "lock", &os_error), ERROR_NONE);
-    disk_uv_close(&second, NULL, NULL);
+    disk_uv_close(&second, nullptr, nullptr);
     (void)uv_run(&rig->uv, UV_RUN_DEFAULT);
 }
 
@@ -333,7 +333,7 @@ static void files_and_names_behave(void **state)
     assert_int_equal(got, 7);
     assert_memory_equal(bytes, "\0\0hello", 7);
     disk->close(file);
-    disk->close(NULL);
+    disk->close(nullptr);
     assert_int_equal(disk->open(impl, "log/a", DISK_CREATE, &file, &os_error), ERROR_EXISTS);
     assert_int_equal(disk->rename(impl, "log/a", "log/b", &os_error), ERROR_NONE);
     assert_int_equal(disk->sync_directory(impl, "log", &os_error), ERROR_NONE);
@@ -365,7 +365,7 @@ static void log_writes_are_done_on_the_loop(struct rig *rig, enum disk_uv_io io)
     size_t got;
     uint8_t *blocks = aligned_alloc(4096, 4u * 4096u);
     uint8_t *back = malloc(3u * 4096u);
-    CHECK(blocks != NULL && back != NULL);
+    CHECK(blocks != nullptr && back != nullptr);
     assert_int_equal(disk_start(rig, io), ERROR_NONE);
     const struct disk *disk = &rig->disk;
     assert_int_equal(disk->open(disk->impl, "file", DISK_CREATE, &file, &os_error), ERROR_NONE);
@@ -505,7 +505,7 @@ static void append_many(struct rig *rig, struct storage *storage, unsigned n)
     uint8_t payload[3000];
     struct storage_append *appends = calloc(n, sizeof *appends);
     struct storage_entry entry = {.term = 1, .type = 1, .data = {.base = payload, .len = sizeof payload}};
-    CHECK(appends != NULL);
+    CHECK(appends != nullptr);
     memset(payload, 'p', sizeof payload);
     rig->done = 0;
     for (unsigned i = 0; i < n; i++) {
@@ -606,5 +606,5 @@ int main(void)
         TEST(a_storage_works_with_the_thread_pool),
         TEST(a_storage_works_with_the_automatic_io_mode),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

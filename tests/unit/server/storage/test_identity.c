@@ -13,7 +13,7 @@
 static int setup(void **state)
 {
     struct world *world = calloc(1, sizeof *world);
-    CHECK(world != NULL);
+    CHECK(world != nullptr);
     world_init(world, 2);
     *state = member_new(world);
     return 0;
@@ -274,7 +274,7 @@ static enum error join(struct member *member)
     struct storage_identity identity;
     member_identity(&identity);
     identity.founders = (struct slice){0};
-    return storage_bootstrap(member->storage, &identity, NULL, &member->text);
+    return storage_bootstrap(member->storage, &identity, nullptr, &member->text);
 }
 
 /* A node that joins gets all of its log from the others. */
@@ -312,7 +312,7 @@ static void joining_survives_a_crash_at_each_step(void **state)
         assert_true(n < 100);
         assert_int_equal(member_open(member), ERROR_NONE);
         const struct storage_identity *identity = storage_identity(member->storage);
-        complete = identity != NULL && identity->initialised; /* true if only the final sync failed */
+        complete = identity != nullptr && identity->initialised; /* true if only the final sync failed */
         if (!complete) {
             member->world->fail_at = member->world->count + n;
             complete = join(member) == ERROR_NONE;
@@ -360,5 +360,5 @@ int main(void)
         TEST(joining_survives_a_crash_at_each_step),
         TEST(a_removal_is_remembered),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

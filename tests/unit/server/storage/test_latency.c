@@ -71,5 +71,5 @@ int main(void)
         cmocka_unit_test(recovery_takes_ten_seconds_without_a_slow_write),
         cmocka_unit_test(a_hung_write_counts_while_it_hangs),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -14,7 +14,7 @@
 static int setup(void **state)
 {
     struct world *world = calloc(1, sizeof *world);
-    CHECK(world != NULL);
+    CHECK(world != nullptr);
     world_init(world, 1);
     struct member *member = member_new(world);
     member_start(member);
@@ -241,7 +241,7 @@ static void a_record_has_a_bound(void **state)
 {
     (void)state;
     struct world *world = calloc(1, sizeof *world);
-    CHECK(world != NULL);
+    CHECK(world != nullptr);
     world_init(world, 1);
     struct member *member = member_new(world);
     member->segment_bytes = LIMIT_SEGMENT_BYTES;
@@ -405,5 +405,5 @@ int main(void)
         TEST(a_failed_write_is_told_with_path_offset_and_cause),
         TEST(term_and_vote_are_kept),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -102,7 +102,7 @@ static bool replace_in(unsigned steps, bool has_old)
     assert_int_equal(disk_uv_open(&tired.real, &loop, top, DISK_UV_LOOK, &text), ERROR_NONE);
     tired.disk =
         (struct disk){.impl = &tired, .rename = tired_rename, .sync_directory = tired_sync, .list = tired_list};
-    const char *keep = has_old ? "old" : NULL;
+    const char *keep = has_old ? "old" : nullptr;
     bool is_done = storage_replace(&tired.disk, "new", keep, &text) == ERROR_NONE;
     if (!is_done) {
         (void)snprintf(path, sizeof path, "%s/identity", top);
@@ -114,7 +114,7 @@ static bool replace_in(unsigned steps, bool has_old)
     }
     assert_int_equal(count_parts(top, "", "fresh"), PARTS);
     assert_int_equal(count_parts(top, "old/", "stale"), has_old ? PARTS : 0);
-    disk_uv_close(&tired.real, NULL, NULL);
+    disk_uv_close(&tired.real, nullptr, nullptr);
     (void)uv_run(&loop, UV_RUN_DEFAULT);
     assert_int_equal(uv_loop_close(&loop), 0);
     assert_int_equal(nftw(top, remove_one, 16, FTW_DEPTH | FTW_PHYS), 0);
@@ -136,5 +136,5 @@ static void replacement_survives_an_interruption_at_each_step(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(replacement_survives_an_interruption_at_each_step)};
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -12,7 +12,7 @@
 static int setup(void **state)
 {
     struct world *world = calloc(1, sizeof *world);
-    CHECK(world != NULL);
+    CHECK(world != nullptr);
     world_init(world, 4);
     struct member *member = member_new(world);
     member_start(member);
@@ -50,7 +50,7 @@ static unsigned files_in(struct member *member, const char *directory, const cha
     unsigned n = 0;
     for (int i = 0; i < WORLD_ENTRIES; i++) {
         const char *path = member->world->now[i].path;
-        n += strncmp(path, directory, strlen(directory)) == 0 && strstr(path, suffix) != NULL;
+        n += strncmp(path, directory, strlen(directory)) == 0 && strstr(path, suffix) != nullptr;
     }
     return n;
 }
@@ -264,7 +264,7 @@ static void a_chunk_over_its_bound_is_refused_and_one_below_comes_back(void **st
     struct member *member = *state;
     struct storage_snapshot_writer *writer;
     uint8_t *large = calloc(1, LIMIT_SNAPSHOT_CHUNK_BYTES + 1);
-    CHECK(large != NULL);
+    CHECK(large != nullptr);
     assert_int_equal(storage_snapshot_begin(member->storage, false, &writer, &member->text), ERROR_NONE);
     struct slice chunk = {.base = large, .len = LIMIT_SNAPSHOT_CHUNK_BYTES + 1};
     assert_int_equal(storage_snapshot_write(writer, chunk, &member->text), ERROR_TOO_BIG);
@@ -792,5 +792,5 @@ int main(void)
         TEST(segment_creation_is_retried_when_the_disk_fills_up),
         TEST(a_snapshot_frees_a_full_disk),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

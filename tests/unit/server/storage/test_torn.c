@@ -13,7 +13,7 @@
 static int setup(void **state)
 {
     struct world *world = calloc(1, sizeof *world);
-    CHECK(world != NULL);
+    CHECK(world != nullptr);
     world_init(world, 3);
     struct member *member = member_new(world);
     member_start(member);
@@ -284,7 +284,7 @@ static void a_payload_that_looks_like_a_record_is_none(void **state)
     guess.salt[3] ^= 0x40;
     size_t len = 3u * LIMIT_BLOCK_BYTES;
     uint8_t *payload = calloc(1, len);
-    CHECK(payload != NULL);
+    CHECK(payload != nullptr);
     size_t header = STORAGE_RECORD_HEADER_BYTES + STORAGE_ENTRY_HEADER_BYTES;
     struct storage_record forged = {.kind = STORAGE_RECORD_MARKER, .segment = 1, .sequence = 900, .acked = 899};
     storage_record_seal(&forged, payload + LIMIT_BLOCK_BYTES - header, &guess);
@@ -295,7 +295,7 @@ static void a_payload_that_looks_like_a_record_is_none(void **state)
     storage_flush(member->storage);
     world_crash(member->world, WORLD_KEEP); /* the record is on the disk, but was never acknowledged */
     storage_crash(member->storage);
-    member->storage = NULL;
+    member->storage = nullptr;
     world_flip(member->world, SEGMENT_1, at + 3u * LIMIT_BLOCK_BYTES, 1); /* its end is torn */
     free(payload);
     assert_int_equal(member_open(member), ERROR_NONE);
@@ -384,5 +384,5 @@ int main(void)
         TEST(old_records_in_a_recycled_segment_are_ignored),
         TEST(a_torn_truncation_brings_the_old_entries_back),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

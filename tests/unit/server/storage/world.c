@@ -39,7 +39,7 @@ uint64_t world_random(struct world *world)
 
 static void file_release(struct world_file *file)
 {
-    if (file != NULL && --file->references == 0) {
+    if (file != nullptr && --file->references == 0) {
         free(file->now);
         free(file->safe);
         free(file);
@@ -48,7 +48,7 @@ static void file_release(struct world_file *file)
 
 static struct world_file *file_hold(struct world_file *file)
 {
-    if (file != NULL) {
+    if (file != nullptr) {
         file->references++;
     }
     return file;
@@ -57,7 +57,7 @@ static struct world_file *file_hold(struct world_file *file)
 static void content_resize(uint8_t **base, size_t *len, size_t wanted)
 {
     *base = realloc(*base, wanted + 1);
-    CHECK(*base != NULL);
+    CHECK(*base != nullptr);
     if (wanted > *len) {
         memset(*base + *len, 0, wanted - *len);
     }
@@ -89,15 +89,15 @@ static struct world_entry *entry_find(struct world_entry *entries, const char *p
             return &entries[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 static void entry_set(struct world_entry *entries, const char *path, struct world_file *file)
 {
     struct world_entry *entry = entry_find(entries, path);
-    if (entry == NULL) {
+    if (entry == nullptr) {
         entry = entry_find(entries, "");
-        CHECK(entry != NULL);
+        CHECK(entry != nullptr);
         (void)snprintf(entry->path, sizeof entry->path, "%s", path);
     }
     struct world_file *old = entry->file;
@@ -108,7 +108,7 @@ static void entry_set(struct world_entry *entries, const char *path, struct worl
 static void entry_clear(struct world_entry *entries, const char *path)
 {
     struct world_entry *entry = entry_find(entries, path);
-    if (entry != NULL) {
+    if (entry != nullptr) {
         file_release(entry->file);
         *entry = (struct world_entry){0};
     }
@@ -118,7 +118,7 @@ static void entry_clear(struct world_entry *entries, const char *path)
 static void parent_of(char parent[64], const char *path)
 {
     const char *slash = strrchr(path, '/');
-    (void)snprintf(parent, 64, "%.*s", slash == NULL ? 0 : (int)(slash - path), path);
+    (void)snprintf(parent, 64, "%.*s", slash == nullptr ? 0 : (int)(slash - path), path);
 }
 
 static void operation_apply(struct world_entry *entries, const struct world_operation *operation)
@@ -207,24 +207,24 @@ static enum error disk_open(void *impl, const char *path, enum disk_mode mode, s
     bool apply = true;
     enum error error = mode == DISK_CREATE ? world_step(world, &apply, os_error) : world_step_read(world, os_error);
     if (mode == DISK_CREATE && apply) {
-        if (entry != NULL) {
+        if (entry != nullptr) {
             *os_error = EEXIST;
             return ERROR_EXISTS;
         }
         struct world_file *created = calloc(1, sizeof *created);
-        CHECK(created != NULL);
+        CHECK(created != nullptr);
         operation_add(world, "", path, created);
         entry = entry_find(world->now, path);
     }
     if (error != ERROR_NONE) {
         return error;
     }
-    if (entry == NULL || entry->file == NULL) {
+    if (entry == nullptr || entry->file == nullptr) {
         *os_error = ENOENT;
         return ERROR_NOT_FOUND;
     }
     struct disk_file *handle = calloc(1, sizeof *handle);
-    CHECK(handle != NULL);
+    CHECK(handle != nullptr);
     *handle = (struct disk_file){.world = world, .file = file_hold(entry->file), .next = world->handles};
     world->handles = handle;
     *file = handle;
@@ -233,7 +233,7 @@ static enum error disk_open(void *impl, const char *path, enum disk_mode mode, s
 
 static void disk_close(struct disk_file *file)
 {
-    if (file == NULL) {
+    if (file == nullptr) {
         return;
     }
     struct world *world = file->world;
@@ -341,12 +341,12 @@ static enum error disk_make_directory(void *impl, const char *path, int *os_erro
     struct world *world = impl;
     bool apply;
     enum error error = world_step(world, &apply, os_error);
-    if (apply && error == ERROR_NONE && entry_find(world->now, path) != NULL) {
+    if (apply && error == ERROR_NONE && entry_find(world->now, path) != nullptr) {
         *os_error = EEXIST;
         return ERROR_EXISTS;
     }
     if (apply) {
-        operation_add(world, "", path, NULL);
+        operation_add(world, "", path, nullptr);
     }
     return error;
 }
@@ -357,7 +357,7 @@ static enum error disk_rename(void *impl, const char *from, const char *to, int 
     bool apply;
     enum error error = world_step(world, &apply, os_error);
     struct world_entry *entry = entry_find(world->now, from);
-    if (entry == NULL) {
+    if (entry == nullptr) {
         *os_error = ENOENT;
         return error == ERROR_NONE ? ERROR_NOT_FOUND : error;
     }
@@ -370,14 +370,14 @@ static enum error disk_rename(void *impl, const char *from, const char *to, int 
 static enum error disk_unlink(void *impl, const char *path, int *os_error)
 {
     struct world *world = impl;
-    if (entry_find(world->now, path) == NULL && !world->stopped) {
+    if (entry_find(world->now, path) == nullptr && !world->stopped) {
         *os_error = ENOENT;
         return ERROR_NOT_FOUND;
     }
     bool apply;
     enum error error = world_step(world, &apply, os_error);
     if (apply) {
-        operation_add(world, path, "", NULL);
+        operation_add(world, path, "", nullptr);
     }
     return error;
 }
@@ -398,12 +398,12 @@ static enum error disk_list(void *impl, const char *path, void (*each)(void *arg
 {
     struct world *world = impl;
     bool root = strcmp(path, ".") == 0;
-    struct world_entry *directory = root ? NULL : entry_find(world->now, path);
+    struct world_entry *directory = root ? nullptr : entry_find(world->now, path);
     enum error error = world_step_read(world, os_error);
     if (error != ERROR_NONE) {
         return error;
     }
-    if (!root && directory == NULL) {
+    if (!root && directory == nullptr) {
         *os_error = ENOENT;
         return ERROR_NOT_FOUND;
     }
@@ -412,7 +412,7 @@ static enum error disk_list(void *impl, const char *path, void (*each)(void *arg
         parent_of(parent, world->now[i].path);
         if (world->now[i].path[0] != 0 && strcmp(parent, root ? "" : path) == 0) {
             const char *slash = strrchr(world->now[i].path, '/');
-            each(arg, slash == NULL ? world->now[i].path : slash + 1);
+            each(arg, slash == nullptr ? world->now[i].path : slash + 1);
         }
     }
     return ERROR_NONE;
@@ -439,9 +439,9 @@ static enum error disk_lock(void *impl, const char *path, int *os_error)
     if (world->locked) {
         return ERROR_LOCKED;
     }
-    if (entry_find(world->now, path) == NULL) {
+    if (entry_find(world->now, path) == nullptr) {
         struct world_file *file = calloc(1, sizeof *file);
-        CHECK(file != NULL);
+        CHECK(file != nullptr);
         operation_add(world, "", path, file);
         operations_settle(world, "", SIZE_MAX);
     }
@@ -478,7 +478,7 @@ static struct timer *loop_open_timer(void *impl, void (*fired)(void *arg), void 
 {
     struct world *world = impl;
     struct timer *timer = calloc(1, sizeof *timer);
-    CHECK(timer != NULL);
+    CHECK(timer != nullptr);
     *timer = (struct timer){.world = world, .fired = fired, .arg = arg, .next = world->timers};
     world->timers = timer;
     return timer;
@@ -497,7 +497,7 @@ static void loop_stop_timer(struct timer *timer)
 
 static void loop_close_timer(struct timer *timer)
 {
-    if (timer == NULL) {
+    if (timer == nullptr) {
         return;
     }
     struct timer **link = &timer->world->timers;
@@ -513,7 +513,7 @@ static void loop_add_post(void *impl, struct post *post)
     struct world *world = impl;
     if (post->queued == 0) {
         post->queued = 1;
-        post->next = NULL;
+        post->next = nullptr;
         *world->posts_end = post;
         world->posts_end = &post->next;
     }
@@ -523,10 +523,10 @@ static void loop_cancel_post(void *impl, struct post *post)
 {
     struct world *world = impl;
     struct post **link = &world->posts;
-    while (*link != NULL && *link != post) {
+    while (*link != nullptr && *link != post) {
         link = &(*link)->next;
     }
-    if (*link != NULL) {
+    if (*link != nullptr) {
         *link = post->next;
         if (world->posts_end == &post->next) {
             world->posts_end = link;
@@ -538,7 +538,7 @@ static void loop_cancel_post(void *impl, struct post *post)
 static void loop_add_work(void *impl, struct work *work)
 {
     struct world *world = impl;
-    CHECK(world->n_works < sizeof world->works / sizeof world->works[0]);
+    CHECK(world->n_works < _Countof(world->works));
     world->works[world->n_works++] = work;
 }
 
@@ -546,10 +546,10 @@ static void loop_add_work(void *impl, struct work *work)
 
 void world_run_posts(struct world *world)
 {
-    while (world->posts != NULL) {
+    while (world->posts != nullptr) {
         struct post *post = world->posts;
         world->posts = post->next;
-        if (world->posts == NULL) {
+        if (world->posts == nullptr) {
             world->posts_end = &world->posts;
         }
         post->queued = 0;
@@ -580,15 +580,15 @@ void world_run(struct world *world)
             world_finish_write(world, world->reverse ? world->n_writes - 1 : 0);
             more = true;
         }
-        more = more || world->posts != NULL;
+        more = more || world->posts != nullptr;
     }
 }
 
 static struct timer *timer_due(struct world *world, uint64_t until)
 {
-    struct timer *due = NULL;
-    for (struct timer *timer = world->timers; timer != NULL; timer = timer->next) {
-        if (timer->armed && timer->at_ns <= until && (due == NULL || timer->at_ns < due->at_ns)) {
+    struct timer *due = nullptr;
+    for (struct timer *timer = world->timers; timer != nullptr; timer = timer->next) {
+        if (timer->armed && timer->at_ns <= until && (due == nullptr || timer->at_ns < due->at_ns)) {
             due = timer;
         }
     }
@@ -599,7 +599,7 @@ void world_advance(struct world *world, uint64_t ms)
 {
     uint64_t until = world->mono_ns + ms * 1000000u;
     world_run(world);
-    for (struct timer *timer; (timer = timer_due(world, until)) != NULL;) {
+    for (struct timer *timer; (timer = timer_due(world, until)) != nullptr;) {
         world->mono_ns = timer->at_ns;
         timer->armed = false;
         timer->fired(timer->arg);
@@ -646,7 +646,7 @@ void world_init(struct world *world, uint64_t seed)
 
 static void handles_close(struct world *world)
 {
-    while (world->handles != NULL) {
+    while (world->handles != nullptr) {
         struct disk_file *handle = world->handles;
         world->handles = handle->next;
         file_release(handle->file);
@@ -713,7 +713,7 @@ static void crash_lie(struct world *world)
         content_write(&file->now, &file->now_len, write->offset, write->base, write->len);
     }
     for (size_t i = 0; i < WORLD_ENTRIES; i++) {
-        if (world->now[i].file != NULL) {
+        if (world->now[i].file != nullptr) {
             file_lie(world, world->now[i].file);
         }
     }
@@ -728,9 +728,9 @@ static void crash_files(struct world *world, enum world_crash how)
     }
     for (size_t i = 0; i < WORLD_ENTRIES; i++) {
         struct world_file *file = world->now[i].file;
-        if (file != NULL && how == WORLD_TEAR) {
+        if (file != nullptr && how == WORLD_TEAR) {
             file_tear(world, file);
-        } else if (file != NULL && how == WORLD_KEEP) {
+        } else if (file != nullptr && how == WORLD_KEEP) {
             content_copy(&file->safe, &file->safe_len, file->now, file->now_len);
         }
     }
@@ -758,7 +758,7 @@ static void crash_names(struct world *world, enum world_crash how)
     entries_copy(world->now, world->safe);
     for (size_t i = 0; i < WORLD_ENTRIES; i++) {
         struct world_file *file = world->now[i].file;
-        if (file != NULL) {
+        if (file != nullptr) {
             content_copy(&file->now, &file->now_len, file->safe, file->safe_len);
             file->lying = false;
         }
@@ -772,7 +772,7 @@ void world_crash(struct world *world, enum world_crash how)
     if (how != WORLD_DIE && how != WORLD_LIE) {
         crash_names(world, how);
     }
-    world->posts = NULL;
+    world->posts = nullptr;
     world->posts_end = &world->posts;
     world->n_works = 0;
     world->fail_at = 0;
@@ -784,8 +784,8 @@ void world_crash(struct world *world, enum world_crash how)
 
 void world_restart(struct world *world)
 {
-    CHECK(world->handles == NULL && world->n_writes == 0 && world->posts == NULL && world->n_works == 0);
-    CHECK(world->timers == NULL);
+    CHECK(world->handles == nullptr && world->n_writes == 0 && world->posts == nullptr && world->n_works == 0);
+    CHECK(world->timers == nullptr);
     world->locked = false;
 }
 
@@ -804,7 +804,7 @@ void world_close(struct world *world)
 struct world_file *world_find(struct world *world, const char *path)
 {
     struct world_entry *entry = entry_find(world->now, path);
-    return entry == NULL ? NULL : entry->file;
+    return entry == nullptr ? nullptr : entry->file;
 }
 
 void world_remove(struct world *world, const char *path)
@@ -831,7 +831,7 @@ void world_flip(struct world *world, const char *path, size_t at, uint8_t mask)
 void world_put(struct world *world, const char *path, const void *bytes, size_t len)
 {
     struct world_file *file = calloc(1, sizeof *file);
-    CHECK(file != NULL);
+    CHECK(file != nullptr);
     content_copy(&file->now, &file->now_len, bytes, len);
     content_copy(&file->safe, &file->safe_len, bytes, len);
     entry_set(world->now, path, file);
@@ -844,7 +844,7 @@ uint64_t world_sum(struct world *world)
     for (size_t i = 0; i < WORLD_ENTRIES; i++) {
         const struct world_entry *entry = &world->now[i];
         if (entry->path[0] != 0) {
-            uint64_t content = entry->file == NULL ? 0 : checksum_64(entry->file->now, entry->file->now_len);
+            uint64_t content = entry->file == nullptr ? 0 : checksum_64(entry->file->now, entry->file->now_len);
             sum += checksum_64_joined(entry->path, strlen(entry->path), &content, sizeof content);
         }
     }
@@ -858,13 +858,13 @@ struct world_image {
 struct world_image *world_save(struct world *world)
 {
     struct world_image *image = calloc(1, sizeof *image);
-    CHECK(image != NULL);
+    CHECK(image != nullptr);
     for (size_t i = 0; i < WORLD_ENTRIES; i++) {
         const struct world_entry *entry = &world->safe[i];
         image->entries[i] = *entry;
-        if (entry->file != NULL) {
+        if (entry->file != nullptr) {
             struct world_file *file = calloc(1, sizeof *file);
-            CHECK(file != NULL);
+            CHECK(file != nullptr);
             file->references = 1;
             content_copy(&file->safe, &file->safe_len, entry->file->safe, entry->file->safe_len);
             image->entries[i].file = file;
@@ -884,11 +884,11 @@ void world_restore(struct world *world, const struct world_image *image)
     entries_clear(world->safe);
     for (size_t i = 0; i < WORLD_ENTRIES; i++) {
         const struct world_entry *entry = &image->entries[i];
-        if (entry->file != NULL) {
+        if (entry->file != nullptr) {
             world_put(world, entry->path, entry->file->safe, entry->file->safe_len);
         } else if (entry->path[0] != 0) {
-            entry_set(world->now, entry->path, NULL);
-            entry_set(world->safe, entry->path, NULL);
+            entry_set(world->now, entry->path, nullptr);
+            entry_set(world->safe, entry->path, nullptr);
         }
     }
 }

@@ -188,17 +188,17 @@ static void assert_told_everything(struct slow *slow, bool has_gaps)
     slow_read(slow);
     unsigned gaps = 0;
     char *rest = slow->text;
-    for (char *line; (line = strsep(&rest, "\n")) != NULL && rest != NULL;) {
+    for (char *line; (line = strsep(&rest, "\n")) != nullptr && rest != nullptr;) {
         const char *counted = strstr(line, " level=info msg=counted number=");
         const char *dropped = strstr(line, " level=warning msg=\"log lines were dropped\" lines=");
         assert_int_equal(strncmp(line, "time=", 5), 0);
-        assert_true((counted == NULL) != (dropped == NULL));
-        unsigned number = (unsigned)strtoul(strrchr(line, '=') + 1, NULL, 10);
-        if (counted != NULL) {
+        assert_true((counted == nullptr) != (dropped == nullptr));
+        unsigned number = (unsigned)strtoul(strrchr(line, '=') + 1, nullptr, 10);
+        if (counted != nullptr) {
             assert_int_equal(number, slow->read);
         }
-        gaps += dropped != NULL;
-        slow->read += dropped != NULL ? number : 1;
+        gaps += dropped != nullptr;
+        slow->read += dropped != nullptr ? number : 1;
     }
     assert_int_equal(slow->read, slow->logged);
     assert_int_equal(gaps > 0, has_gaps);
@@ -339,5 +339,5 @@ int main(void)
         cmocka_unit_test(a_line_longer_than_a_pipe_stays_whole),
         cmocka_unit_test(a_closed_reader_does_not_block_logging),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

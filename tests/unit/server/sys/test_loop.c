@@ -38,7 +38,7 @@ static void setup(struct fixture *f)
 {
     memset(f, 0, sizeof *f);
     f->uv = loop_uv_open(&f->loop);
-    f->bound = loop_timer_open(&f->loop, took_too_long, NULL);
+    f->bound = loop_timer_open(&f->loop, took_too_long, nullptr);
     loop_timer_start(&f->loop, f->bound, 20000);
 }
 
@@ -61,10 +61,10 @@ static void marked_run(struct post *post)
 {
     struct marked_post *marked = post->data;
     record(marked->f, marked->event);
-    if (marked->also != NULL) {
+    if (marked->also != nullptr) {
         loop_post(&marked->f->loop, marked->also);
     }
-    if (marked->cancels != NULL) {
+    if (marked->cancels != nullptr) {
         loop_post_cancel(&marked->f->loop, marked->cancels);
     }
     if (marked->again > 0) {
@@ -202,7 +202,7 @@ static void timer_records(void *arg)
 {
     struct timer_case *one = arg;
     record(one->f, one->event);
-    if (one->stops != NULL) {
+    if (one->stops != nullptr) {
         loop_timer_stop(&one->f->loop, one->stops);
     }
     if (one->event == 'z') {
@@ -215,7 +215,7 @@ static void timers_fire_once_are_replaced_stopped_and_closed(void **state)
     (void)state;
     struct fixture f;
     setup(&f);
-    struct timer_case cases[] = {{&f, 'a', NULL}, {&f, 'b', NULL}, {&f, 'c', NULL}, {&f, 'z', NULL}};
+    struct timer_case cases[] = {{&f, 'a', nullptr}, {&f, 'b', nullptr}, {&f, 'c', nullptr}, {&f, 'z', nullptr}};
     struct timer *timers[4];
     for (int i = 0; i < 4; i++) {
         timers[i] = loop_timer_open(&f.loop, timer_records, &cases[i]);
@@ -227,7 +227,7 @@ static void timers_fire_once_are_replaced_stopped_and_closed(void **state)
     loop_timer_start(&f.loop, timers[2], 2);
     loop_timer_start(&f.loop, timers[3], 20);
     loop_timer_close(&f.loop, timers[2]);
-    loop_timer_close(&f.loop, NULL);
+    loop_timer_close(&f.loop, nullptr);
     loop_uv_run(f.uv);
     assert_string_equal(f.events, "az");
     loop_timer_close(&f.loop, timers[0]);
@@ -280,7 +280,7 @@ static void random_bytes_differ_whatever_their_number(void **state)
     struct fixture f;
     setup(&f);
     static const size_t lengths[] = {8, 16, 100, 200, 255, 256, 257, 1000};
-    for (size_t i = 0; i < sizeof lengths / sizeof lengths[0]; i++) {
+    for (size_t i = 0; i < _Countof(lengths); i++) {
         uint8_t a[1000];
         uint8_t b[1000];
         loop_random(&f.loop, a, lengths[i]);
@@ -326,7 +326,7 @@ struct masked_work {
 static void mask_looked_at(struct work *work)
 {
     struct masked_work *masked = work->data;
-    assert_int_equal(pthread_sigmask(SIG_BLOCK, NULL, &masked->mask), 0);
+    assert_int_equal(pthread_sigmask(SIG_BLOCK, nullptr, &masked->mask), 0);
 }
 
 static void mask_is_known(struct work *work)
@@ -345,7 +345,7 @@ static void signals_reach_no_thread_of_the_pool(void **state)
     masked.work.data = &masked;
     loop_work(&f.loop, &masked.work);
     loop_uv_run(f.uv);
-    assert_int_equal(pthread_sigmask(SIG_BLOCK, NULL, &own), 0);
+    assert_int_equal(pthread_sigmask(SIG_BLOCK, nullptr, &own), 0);
     assert_int_equal(sigismember(&own, SIGTERM), 0); /* the loop's thread doesn't block it */
     assert_int_equal(sigismember(&own, SIGINT), 0);
     assert_int_equal(sigismember(&masked.mask, SIGTERM), 1);
@@ -393,7 +393,7 @@ static void every_iteration_is_reported_without_its_sleep_time(void **state)
     (void)state;
     struct fixture f;
     setup(&f);
-    struct timer_case wake = {&f, 'w', NULL};
+    struct timer_case wake = {&f, 'w', nullptr};
     struct turns turns = {.f = &f, .timer = loop_timer_open(&f.loop, timer_records, &wake)};
     loop_uv_watch_turns(f.uv, turn_counted, &turns);
     /* The loop starts the timer, so that the timer cannot fire before the first turn, which is not reported. */
@@ -426,5 +426,5 @@ int main(void)
         cmocka_unit_test(signals_reach_no_thread_of_the_pool),
         cmocka_unit_test(every_iteration_is_reported_without_its_sleep_time),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -67,7 +67,7 @@ static void the_start_is_a_moment_ago(void **state)
     struct process again;
     process_init(&process);
     process_init(&again);
-    int64_t now_ms = (int64_t)time(NULL) * 1000;
+    int64_t now_ms = (int64_t)time(nullptr) * 1000;
     assert_true(process.started_wall_ms <= now_ms + 2000);
     assert_true(process.started_wall_ms > now_ms - 3600 * 1000);
     assert_true(llabs(process.started_wall_ms - again.started_wall_ms) < 1000);
@@ -80,5 +80,5 @@ int main(void)
         cmocka_unit_test(listed_files_are_as_many_as_the_kernel_says),
         cmocka_unit_test(the_start_is_a_moment_ago),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

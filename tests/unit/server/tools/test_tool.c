@@ -43,7 +43,7 @@ static void restore_installs_no_state_that_a_node_cannot_load(void **state)
     const struct table_image numbers = {
         .index = 7, .next_token = 1, .next_member_id = LIMIT_NUMBER_MAX, .rules_version = 2};
     char words[][16] = {"batond", "restore", "--from", "backup", "--data-dir", "data", "--node", "n1"};
-    char *argv[9] = {NULL};
+    char *argv[9] = {nullptr};
     for (size_t i = 0; i < 8; i++) {
         argv[i] = words[i];
     }
@@ -60,5 +60,5 @@ static void restore_installs_no_state_that_a_node_cannot_load(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(restore_installs_no_state_that_a_node_cannot_load)};
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -41,10 +41,10 @@ static void only_whole_paths_are_found(void **state)
     (void)state;
     struct web_file file;
     static const char *const paths[] = {"", "/index.html", "/docs/", "/assets", "/assets/", "/assets/../", "/openapi"};
-    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
+    for (size_t i = 0; i < _Countof(paths); i++) {
         assert_false(web_find(slice_of(paths[i]), &file));
     }
-    assert_false(web_find(slice_of(NULL), &file));
+    assert_false(web_find(slice_of(nullptr), &file));
 }
 
 static bool ends_with(const char *text, const char *end)
@@ -67,7 +67,7 @@ static void every_file_has_the_type_of_its_ending_and_its_path_once(void **state
     struct web_file found;
     for (size_t i = 0; web_file(i, &file); i++) {
         const char *type = "text/html; charset=utf-8";
-        for (size_t t = 0; t < sizeof types / sizeof types[0]; t++) {
+        for (size_t t = 0; t < _Countof(types); t++) {
             type = ends_with(file.path, types[t][0]) ? types[t][1] : type;
         }
         assert_string_equal(file.content_type, type);
@@ -83,7 +83,7 @@ static size_t check_names(struct slice text, const char *before, const char *fol
     size_t n = 0;
     const uint8_t *at = text.base;
     const uint8_t *end = text.base + text.len;
-    while ((at = memmem(at, (size_t)(end - at), before, strlen(before))) != NULL) {
+    while ((at = memmem(at, (size_t)(end - at), before, strlen(before))) != nullptr) {
         at += strlen(before);
         const uint8_t *stop = memchr(at, '"', (size_t)(end - at));
         assert_non_null(stop);
@@ -116,5 +116,5 @@ int main(void)
         cmocka_unit_test(every_file_has_the_type_of_its_ending_and_its_path_once),
         cmocka_unit_test(every_file_that_a_page_references_is_served),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

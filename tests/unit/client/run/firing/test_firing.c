@@ -66,12 +66,12 @@ struct refusal {
 static uint64_t persistence_s(struct firing_rules rules, const struct refusal *refusal)
 {
     struct firing firing = firing_with(rules, WINDOW_MS);
-    struct baton_result result = {.status = refusal->code != NULL ? BATON_REFUSED : BATON_UNAVAILABLE,
+    struct baton_result result = {.status = refusal->code != nullptr ? BATON_REFUSED : BATON_UNAVAILABLE,
                                   .http_status = refusal->http_status,
                                   .facts = refusal->facts,
                                   .attempts_left = refusal->attempts_left};
-    (void)snprintf(result.code, sizeof result.code, "%s", refusal->code != NULL ? refusal->code : "");
-    json_t *problem = json_loads(refusal->problem != NULL ? refusal->problem : "{}", 0, NULL);
+    (void)snprintf(result.code, sizeof result.code, "%s", refusal->code != nullptr ? refusal->code : "");
+    json_t *problem = json_loads(refusal->problem != nullptr ? refusal->problem : "{}", 0, nullptr);
     (void)snprintf(result.blocked_by, sizeof result.blocked_by, "%s", result_string(problem, "blocked_by"));
     uint64_t ms = 0;
     unsigned requests = 0;
@@ -105,24 +105,24 @@ static void test_each_refusal_has_its_wait(void **state)
         struct refusal refusal;
         uint64_t wanted_s[6];
     } rows[] = {
-        {{"lock_held", 409, SAME, 2, NULL}, {0, 4, 600, 600, 600, 600}},
-        {{"lock_held", 409, SAME, 0, NULL}, {0, 4, 10, 10, 10, 10}},
-        {{"lock_held", 409, SAME | BATON_ENOUGH_STANDBYS, 2, NULL}, {0, 0, 0, 0, 0, 0}},
-        {{"cooling_down", 409, BATON_RETRY_DELAY, 0, NULL}, {0, 4, 600, 600, 600, 600}},
+        {{"lock_held", 409, SAME, 2, nullptr}, {0, 4, 600, 600, 600, 600}},
+        {{"lock_held", 409, SAME, 0, nullptr}, {0, 4, 10, 10, 10, 10}},
+        {{"lock_held", 409, SAME | BATON_ENOUGH_STANDBYS, 2, nullptr}, {0, 0, 0, 0, 0, 0}},
+        {{"cooling_down", 409, BATON_RETRY_DELAY, 0, nullptr}, {0, 4, 600, 600, 600, 600}},
         {{"lock_held", 409, 0, 0, other}, {0, 4, 0, 60, 65, 600}},
         {{"lock_held", 409, 0, 0, plain}, {0, 4, 0, 0, 0, 600}},
-        {{"cooling_down", 409, 0, 0, NULL}, {0, 4, 0, 0, 0, 600}},
-        {{"group_full", 409, 0, 0, NULL}, {0, 4, 0, 0, 0, 600}},
-        {{"frozen", 409, 0, 0, NULL}, {0, 4, 0, 0, 0, 600}},
-        {{"occurrence_done", 409, 0, 0, NULL}, {0, 0, 0, 0, 0, 0}},
-        {{"attempts_exhausted", 409, 0, 0, NULL}, {0, 0, 0, 0, 0, 0}},
-        {{"forbidden", 403, 0, 0, NULL}, {0, 0, 0, 0, 0, 0}},
-        {{"state_full", 507, 0, 0, NULL}, {0, 0, 0, 0, 600, 0}},
-        {{"grant_ended", 409, 0, 0, NULL}, {0, 0, 600, 600, 600, 600}},
-        {{NULL, 0, 0, 0, NULL}, {0, 4, 600, 600, 600, 600}},
+        {{"cooling_down", 409, 0, 0, nullptr}, {0, 4, 0, 0, 0, 600}},
+        {{"group_full", 409, 0, 0, nullptr}, {0, 4, 0, 0, 0, 600}},
+        {{"frozen", 409, 0, 0, nullptr}, {0, 4, 0, 0, 0, 600}},
+        {{"occurrence_done", 409, 0, 0, nullptr}, {0, 0, 0, 0, 0, 0}},
+        {{"attempts_exhausted", 409, 0, 0, nullptr}, {0, 0, 0, 0, 0, 0}},
+        {{"forbidden", 403, 0, 0, nullptr}, {0, 0, 0, 0, 0, 0}},
+        {{"state_full", 507, 0, 0, nullptr}, {0, 0, 0, 0, 600, 0}},
+        {{"grant_ended", 409, 0, 0, nullptr}, {0, 0, 600, 600, 600, 600}},
+        {{nullptr, 0, 0, 0, nullptr}, {0, 4, 600, 600, 600, 600}},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        for (size_t j = 0; j < sizeof rules / sizeof rules[0]; j++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
+        for (size_t j = 0; j < _Countof(rules); j++) {
             uint64_t got_s = persistence_s(rules[j], &rows[i].refusal);
             if (got_s != rows[i].wanted_s[j]) {
                 fail_msg("row %zu, rules %zu: %d s", i, j, (int)got_s);
@@ -147,15 +147,15 @@ static void test_constraints_are_awaited_without_a_window(void **state)
         struct refusal refusal;
         uint64_t wanted_s[7];
     } rows[] = {
-        {{"group_full", 409, 0, 0, NULL}, {0, 600, 600, 4, 4, 600, 0}},
+        {{"group_full", 409, 0, 0, nullptr}, {0, 600, 600, 4, 4, 600, 0}},
         {{"cooling_down", 409, 0, 0, "{\"blocked_by\": \"pause\"}"}, {0, 600, 600, 4, 4, 600, 0}},
         {{"frozen", 409, 0, 0, "{\"blocked_by\": \"halt\"}"}, {0, 600, 600, 4, 4, 0, 0}},
         {{"frozen", 409, 0, 0, "{\"blocked_by\": \"parent_skipped\"}"}, {0, 600, 600, 4, 4, 0, 0}},
-        {{"frozen", 409, 0, 0, NULL}, {0, 0, 0, 4, 4, 0, 0}},
-        {{"unknown_field", 400, 0, 0, NULL}, {0, 0, 0, 0, 4, 0, 0}},
+        {{"frozen", 409, 0, 0, nullptr}, {0, 0, 0, 4, 4, 0, 0}},
+        {{"unknown_field", 400, 0, 0, nullptr}, {0, 0, 0, 0, 4, 0, 0}},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        for (size_t j = 0; j < sizeof rules / sizeof rules[0]; j++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
+        for (size_t j = 0; j < _Countof(rules); j++) {
             uint64_t got_s = persistence_s(rules[j], &rows[i].refusal);
             if (got_s != rows[i].wanted_s[j]) {
                 fail_msg("row %zu, rules %zu: %d s", i, j, (int)got_s);
@@ -217,14 +217,14 @@ static void test_a_decline_is_recorded_and_then_checked_again(void **state)
         {{.has_constraints = true}, "frozen", "dependency", DECLINE_CONDITION, true},
         {{.has_window = true}, "frozen", "declined", DECLINE_SKIP, false},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct firing firing = firing_with(rows[i].rules, WINDOW_MS);
         struct baton_request request = {0};
         const struct decline decline = {.reason = rows[i].reason};
         firing.rules.has_timetable = firing.rules.has_checks = true;
         struct step next = decide(&firing, 0, (struct firing_response){.event = FIRING_DECLINED, .decline = &decline});
-        firing_amend_request(&firing, &request, NULL);
-        assert_true(next.state == FIRING_ASKING && next.ms == 0 && request.decline != NULL);
+        firing_amend_request(&firing, &request, nullptr);
+        assert_true(next.state == FIRING_ASKING && next.ms == 0 && request.decline != nullptr);
         assert_int_equal(block(&firing, 0, rows[i].code, rows[i].blocked_by).ms, rows[i].checks_again ? 30000 : 0);
         assert_int_equal(on(&firing, 30000, FIRING_NOTHING).state,
                          rows[i].checks_again ? FIRING_CHECKING : FIRING_DONE);
@@ -246,7 +246,7 @@ static struct step refuse(struct firing *firing, uint64_t ms, uint64_t facts, co
 {
     const struct baton_result result = {
         .status = BATON_HELD, .http_status = 409, .code = "lock_held", .facts = facts, .remaining_ms = 4000};
-    json_t *problem = json_loads(problem_text, 0, NULL);
+    json_t *problem = json_loads(problem_text, 0, nullptr);
     struct step decision =
         decide(firing, ms, (struct firing_response){FIRING_REFUSED, .result = &result, .problem = problem});
     json_decref(problem);
@@ -310,7 +310,7 @@ static void test_a_grant_runs_only_while_it_is_wanted(void **state)
         {{.now.wall_ms = WINDOW_MS}, FIRING_RETURNING},    {{.is_cancelled = true}, FIRING_RETURNING},
         {{.is_behind = true}, FIRING_RETURNING},           {{.slot = SLOT_BUSY}, FIRING_RETURNING},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct firing firing = standby();
         assert_int_equal(on(&firing, 0, FIRING_NOTHING).state, FIRING_ASKING);
         assert_int_equal(on_host(&firing, FIRING_GRANTED, rows[i].host).state, rows[i].wanted);
@@ -324,7 +324,7 @@ static void test_the_result_of_a_withdrawn_step_is_ignored(void **state)
         enum firing_event result;
         enum firing_state wanted;
     } rows[] = {{FIRING_FINISHED, FIRING_ASKING}, {FIRING_GRANTED, FIRING_RETURNING}, {FIRING_STARTED, FIRING_RUNNING}};
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct firing firing = standby();
         (void)on(&firing, 0, FIRING_NOTHING);
         assert_int_equal(on(&firing, 0, FIRING_EDITED).state, FIRING_WITHDRAWING);
@@ -414,19 +414,19 @@ static uint64_t draw(struct world *world, uint64_t bound)
 
 static bool is_final(const struct world *world)
 {
-    return world->holder == NULL && (world->has_succeeded || world->attempts_left == 0);
+    return world->holder == nullptr && (world->has_succeeded || world->attempts_left == 0);
 }
 
 static void serve(struct world *world, struct host *host)
 {
-    bool is_free = world->holder == NULL && world->now_ms >= world->free_ms;
-    const char *code = is_final(world) ? "occurrence_done" : world->holder != NULL ? "lock_held" : "cooling_down";
+    bool is_free = world->holder == nullptr && world->now_ms >= world->free_ms;
+    const char *code = is_final(world) ? "occurrence_done" : world->holder != nullptr ? "lock_held" : "cooling_down";
     host->queued = 0;
     host->due_ms = world->now_ms + TICK_MS;
     host->result =
         (struct baton_result){.status = BATON_REFUSED, .http_status = 409, .attempts_left = world->attempts_left};
     (void)snprintf(host->result.code, sizeof host->result.code, "%s", code);
-    host->result.facts = is_final(world) ? 0 : world->holder != NULL ? SAME : BATON_RETRY_DELAY;
+    host->result.facts = is_final(world) ? 0 : world->holder != nullptr ? SAME : BATON_RETRY_DELAY;
     host->response = (struct firing_response){.event = FIRING_REFUSED, .result = &host->result};
     if (is_free && !is_final(world)) {
         world->holder = host;
@@ -437,11 +437,11 @@ static void serve(struct world *world, struct host *host)
 
 static void serve_waiters(struct world *world)
 {
-    struct host *first = NULL;
+    struct host *first = nullptr;
     for (struct host *host = world->hosts; host < world->hosts + world->count; host++) {
-        first = host->queued != 0 && (first == NULL || host->queued < first->queued) ? host : first;
+        first = host->queued != 0 && (first == nullptr || host->queued < first->queued) ? host : first;
     }
-    if (first != NULL && world->holder == NULL && (is_final(world) || world->now_ms >= world->free_ms)) {
+    if (first != nullptr && world->holder == nullptr && (is_final(world) || world->now_ms >= world->free_ms)) {
         serve(world, first);
     }
 }
@@ -462,7 +462,7 @@ static void step(struct world *world, struct host *host)
         return;
     }
     if (world->holder == host && host->response.event != FIRING_GRANTED) {
-        world->holder = NULL;
+        world->holder = nullptr;
         world->has_succeeded = !host->is_broken;
         world->free_ms = world->now_ms + world->retry_delay_ms;
     }
@@ -597,5 +597,5 @@ int main(void)
         cmocka_unit_test(test_a_dead_peer_leaves_time_for_all_attempts),
         cmocka_unit_test(test_the_fastest_clock_does_not_win_every_firing),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

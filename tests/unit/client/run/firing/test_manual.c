@@ -64,7 +64,7 @@ static void render_row(enum wait_obstacle obstacle, char row[ROW_BYTES])
     assert_non_null(out);
     assert_non_null(obstacles[obstacle]);
     (void)fprintf(out, "| %s |", obstacles[obstacle]);
-    for (size_t i = 0; i < sizeof columns / sizeof columns[0]; i++) {
+    for (size_t i = 0; i < _Countof(columns); i++) {
         (void)fprintf(out, " %s |", limits[wait_table_find(&columns[i], obstacle)]);
     }
     (void)fputc('\n', out);
@@ -112,5 +112,5 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_the_manual_has_each_row_of_the_table),
                                        cmocka_unit_test(test_the_limits_are_as_long_as_the_manual_says)};
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -29,10 +29,10 @@ void scene_start(struct scene *scene, const char *script)
 {
     char path[] = "PATH=/usr/bin:/bin";
     char only[] = "ONLY=this";
-    char *environment[] = {path, only, NULL};
+    char *environment[] = {path, only, nullptr};
     char shell[] = "bash"; /* dash loses a signal that comes while it starts a command */
     char flag[] = "-c";
-    char *command[] = {shell, flag, (char *)(uintptr_t)script, NULL};
+    char *command[] = {shell, flag, (char *)(uintptr_t)script, nullptr};
     struct job_result result;
     int ends[2] = {-1, scene->said};
     if (scene->said == 0) {
@@ -43,13 +43,13 @@ void scene_start(struct scene *scene, const char *script)
     scene->witness = ends[0];
     scene->options.deadline_ns = (scene_now_ms() + FOREVER_MS) * 1000000;
     scene->options.environment = environment;
-    if (scene->options.command == NULL) {
+    if (scene->options.command == nullptr) {
         scene->options.command = command;
     }
     struct job_options options = scene->options;
     struct job_heritage heritage;
     job_heritage_get(&heritage);
-    options.heritage = options.heritage != NULL ? options.heritage : &heritage;
+    options.heritage = options.heritage != nullptr ? options.heritage : &heritage;
     scene->job = job_start(&options, &result);
     assert_non_null(scene->job);
     (void)close(WITNESS);
@@ -70,7 +70,7 @@ long scene_read_number(const struct scene *scene)
         assert_int_equal(poll(&ready, 1, PATIENCE_MS), 1);
         assert_int_equal(read(scene->witness, line + length, 1), 1);
     } while (line[length++] != '\n' && length < sizeof line - 1);
-    return strtol(line, NULL, 10);
+    return strtol(line, nullptr, 10);
 }
 
 struct job_result scene_finish(struct scene *scene)
@@ -82,7 +82,7 @@ struct job_result scene_finish(struct scene *scene)
         assert_int_equal(poll(&ready, 1, PATIENCE_MS), 1);
         assert_true(scene_now_ms() < until);
     }
-    scene->job = NULL;
+    scene->job = nullptr;
     return result;
 }
 
@@ -115,13 +115,13 @@ static int state_of(pid_t pid)
     char text[512] = "";
     (void)snprintf(path, sizeof path, "/proc/%d/stat", (int)pid);
     FILE *file = fopen(path, "re");
-    if (file == NULL) {
+    if (file == nullptr) {
         return 'X';
     }
     (void)!fread(text, 1, sizeof text - 1, file);
     (void)fclose(file);
     const char *end = strrchr(text, ')');
-    return end == NULL ? 'X' : end[2];
+    return end == nullptr ? 'X' : end[2];
 }
 
 /* Waits for all threads of the process. ThreadSanitizer adds a thread, which can keep a zombie's files open. */
@@ -151,7 +151,7 @@ pid_t scene_child_of(pid_t parent)
         assert_non_null(file);
         char line[256] = "";
         (void)!fgets(line, sizeof line, file);
-        child = (pid_t)strtol(line, NULL, 10);
+        child = (pid_t)strtol(line, nullptr, 10);
         (void)fclose(file);
     }
     assert_true(child > 0);

@@ -95,7 +95,7 @@ static bool has_cgroup(pid_t pid)
     assert_non_null(file);
     (void)!fread(text, 1, sizeof text - 1, file);
     (void)fclose(file);
-    return strstr(text, "/baton-") != NULL;
+    return strstr(text, "/baton-") != nullptr;
 }
 
 /* With both guards killed, nothing supervises the job. The command dies with its guard, but its descendants die only if
@@ -150,7 +150,7 @@ static pid_t fork_caller(struct scene *scene)
     (void)sigemptyset(&cue);
     (void)sigaddset(&cue, SIGUSR1);
     assert_int_equal(pipe2(said, O_CLOEXEC), 0);
-    (void)sigprocmask(SIG_BLOCK, &cue, NULL);
+    (void)sigprocmask(SIG_BLOCK, &cue, nullptr);
     pid_t caller = fork();
     assert_true(caller >= 0);
     if (caller == 0) {
@@ -163,7 +163,7 @@ static pid_t fork_caller(struct scene *scene)
         (void)raise(SIGSTOP);
         _exit(1);
     }
-    (void)sigprocmask(SIG_UNBLOCK, &cue, NULL);
+    (void)sigprocmask(SIG_UNBLOCK, &cue, nullptr);
     (void)close(said[1]);
     scene->witness = said[0];
     (void)scene_read_number(scene);
@@ -177,7 +177,7 @@ static void killing_the_caller_ends_the_job(void **state)
     pid_t caller = fork_caller(&scene);
     assert_int_equal(kill(caller, SIGKILL), 0);
     scene_wait_empty(&scene);
-    assert_int_equal(waitpid(caller, NULL, 0), caller);
+    assert_int_equal(waitpid(caller, nullptr, 0), caller);
 }
 
 static void a_stopped_caller_and_guard_do_not_delay_the_jobs_end(void **state)
@@ -190,13 +190,13 @@ static void a_stopped_caller_and_guard_do_not_delay_the_jobs_end(void **state)
         pid_t frozen = which == 0 ? outer : scene_guard_of(outer);
         assert_int_equal(kill(frozen, SIGSTOP), 0);
         assert_int_equal(kill(caller, SIGUSR1), 0);
-        assert_int_equal(waitpid(caller, NULL, WUNTRACED), caller);
+        assert_int_equal(waitpid(caller, nullptr, WUNTRACED), caller);
         uint64_t until = scene_now_ms() + 1000;
         scene_wait_empty(&scene);
         assert_true(scene_now_ms() <= until + NOISE_MS);
         assert_int_equal(kill(caller, SIGKILL), 0);
         (void)kill(frozen, SIGCONT);
-        assert_int_equal(waitpid(caller, NULL, 0), caller);
+        assert_int_equal(waitpid(caller, nullptr, 0), caller);
     }
 }
 
@@ -230,5 +230,5 @@ int main(void)
         cmocka_unit_test(a_stopped_caller_and_guard_do_not_delay_the_jobs_end),
         cmocka_unit_test(a_pid_that_equals_a_descriptor_is_seen),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

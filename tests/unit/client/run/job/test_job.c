@@ -52,10 +52,10 @@ static void an_exec_failure_is_reported(void **state)
         {"/etc/passwd", JOB_NOT_EXECUTABLE, EACCES},
         {"/", JOB_NOT_EXECUTABLE, EACCES},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        char *command[] = {(char *)(uintptr_t)cases[i].command, NULL};
+    for (size_t i = 0; i < _Countof(cases); i++) {
+        char *command[] = {(char *)(uintptr_t)cases[i].command, nullptr};
         struct scene scene = {.options.command = command};
-        scene_start(&scene, NULL);
+        scene_start(&scene, nullptr);
         struct job_result result = scene_finish(&scene);
         assert_int_equal(result.end, cases[i].end);
         assert_int_equal(result.error, cases[i].error);
@@ -91,11 +91,11 @@ static void signals_are_as_the_caller_had_them(void **state)
     (void)signal(SIGPIPE, SIG_IGN); /* as a program that uses sockets may do */
     (void)sigemptyset(&blocked);
     (void)sigaddset(&blocked, SIGTERM);
-    (void)sigprocmask(SIG_BLOCK, &blocked, NULL);
+    (void)sigprocmask(SIG_BLOCK, &blocked, nullptr);
     scene_start(&scene, "grep -q 'SigBlk:.0000000000000000' /proc/self/status &&"
                         "grep -q 'SigIgn:.0000000000000200' /proc/self/status");
     struct job_result result = scene_finish(&scene);
-    (void)sigprocmask(SIG_UNBLOCK, &blocked, NULL);
+    (void)sigprocmask(SIG_UNBLOCK, &blocked, nullptr);
     (void)signal(SIGPIPE, SIG_DFL);
     assert_int_equal(result.end, JOB_EXITED);
     assert_int_equal(result.exit_code, 0);
@@ -122,8 +122,8 @@ static void what_would_be_stopped_at_once_is_not_started(void **state)
     (void)state;
     struct job_result result;
     static char program[] = "/bin/true";
-    char *const command[] = {program, NULL};
-    char *const environment[] = {NULL};
+    char *const command[] = {program, nullptr};
+    char *const environment[] = {nullptr};
     struct job_heritage heritage;
     job_heritage_get(&heritage);
     const struct job_options options = {.command = command,
@@ -247,7 +247,7 @@ static void a_daemon_is_spared_and_the_rest_is_stopped(void **state)
         {"exit 4", false, 0, 1},
         {"kill -9 $$", false, 0, 1},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char script[256];
         (void)snprintf(script, sizeof script, "echo $(setsid -f sh -c 'echo $$; exec sleep 100 >&-') >&9; %s",
                        cases[i].rest);
@@ -276,7 +276,7 @@ static void background_work_that_is_cut_short_is_unfinished(void **state)
 {
     (void)state;
     const enum job_end ends[] = {JOB_MAX_RUNTIME, JOB_STOPPED, JOB_DEADLINE};
-    for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
+    for (size_t i = 0; i < _Countof(ends); i++) {
         struct scene scene = {
             .options = {.waits_after = {true}, .wait_ms = ends[i] == JOB_MAX_RUNTIME ? 1000 : FOREVER_MS}};
         scene_start(&scene, "(while kill -0 $$ 2>&-; do sleep 0.01; done; echo 1 >&9; exec tail -f /dev/null) &");
@@ -329,5 +329,5 @@ int main(void)
         cmocka_unit_test(background_work_that_is_cut_short_is_unfinished),
         cmocka_unit_test(a_storm_of_forks_ends),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -90,5 +90,5 @@ int main(void)
         cmocka_unit_test(the_job_ends_if_the_outer_guard_dies_after_forking),
     };
     (void)setpgid(0, 0); /* a signal to pid 0 must not reach the test runner */
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

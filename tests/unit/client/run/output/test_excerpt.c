@@ -17,7 +17,7 @@ static char *variables[] = {(char[]){"DB_Password=two words"},
                             (char[]){"MYSQL_PWD=hunter2"},
                             (char[]){"PWD=/srv/app"},
                             (char[]){"OLDPWD=/srv/old"},
-                            NULL};
+                            nullptr};
 
 static void expect(const char *output, size_t size, const char *expected)
 {
@@ -53,7 +53,7 @@ static void secrets_are_masked(void **state)
         {"http://h:80/a@b ssh://git@h:22 http://h/a:b@c", "http://h:80/a@b ssh://git@h:22 http://h/a:b@c"},
     };
     (void)state;
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         expect(rows[i][0], 256, rows[i][1]);
     }
 }
@@ -66,10 +66,10 @@ static void a_short_word_is_a_plain_setting_unless_its_name_suggests_a_secret(vo
                                          "db_pass=file", "DBPW=file",    "SIM_PIN=file",   "SMTP_AUTH=file",
                                          "CREDS=file",   "WP_SALT=file", "DOOR_CODE=file", "SNMP_COMMUNITY=public"};
     (void)state;
-    for (size_t i = 0; i < sizeof plain / sizeof plain[0]; i++) {
+    for (size_t i = 0; i < _Countof(plain); i++) {
         assert_true(excerpt_is_plain_setting(plain[i]));
     }
-    for (size_t i = 0; i < sizeof masked / sizeof masked[0]; i++) {
+    for (size_t i = 0; i < _Countof(masked); i++) {
         assert_false(excerpt_is_plain_setting(masked[i]));
     }
 }
@@ -136,7 +136,7 @@ static void a_meter_leaves_its_last_step_however_the_output_is_split(void **stat
         {"hunter2\b\b|\rhunted", "hunted"},
     };
     (void)state;
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         for (size_t split = 0; rows[i][0][split] != 0; split++) {
             char text[256];
             struct screen *screen = test_calloc(1, sizeof *screen);
@@ -155,7 +155,7 @@ static void a_meter_cannot_erase_the_other_streams_error(void **state)
     char text[256];
     struct screen *screen = test_calloc(1, sizeof *screen);
     (void)state;
-    for (size_t i = 0; i < sizeof writes / sizeof writes[0]; i++) {
+    for (size_t i = 0; i < _Countof(writes); i++) {
         screen_change_writer(screen);
         screen_write(screen, writes[i], strlen(writes[i]));
     }
@@ -184,5 +184,5 @@ int main(void)
         cmocka_unit_test(a_meter_cannot_erase_the_other_streams_error),
         cmocka_unit_test(any_byte_becomes_text),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

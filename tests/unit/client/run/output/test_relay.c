@@ -31,7 +31,7 @@ static void a_detached_relay_keeps_the_first_line_whole(void **state)
     assert_int_equal(poll(&answer, 1, -1), 1); /* waits until the relay has seen the close */
     assert_int_equal(write(command, "url\n", 4), 4);
     (void)close(command);
-    assert_int_equal(waitpid(pid, NULL, 0), pid);
+    assert_int_equal(waitpid(pid, nullptr, 0), pid);
     char text[1024] = "";
     assert_true(pread(log, text, sizeof text - 1, 0) > 0);
     assert_non_null(strstr(text, "curl"));
@@ -42,5 +42,5 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_detached_relay_keeps_the_first_line_whole),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

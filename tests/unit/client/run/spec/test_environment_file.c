@@ -58,7 +58,7 @@ static void test_each_text_sets_one_variable(void **state)
         {"A=two words\n# B: 2\nhttps://example.org", "A=two words"},
         {"export A=\"two words\" \r\n", "A=two words"},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         assert_sets(rows[i][0], rows[i][1]);
     }
 }
@@ -88,7 +88,7 @@ static void test_values_that_only_resemble_shell_syntax_are_kept(void **state)
         "A=select * from `users`",
         "A=Server=db; export Mode=all",
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         assert_sets(rows[i], rows[i]);
     }
 }
@@ -142,7 +142,7 @@ static void test_a_fault_stops_a_job_that_does_not_override_its_variable(void **
         {"1D=1", "=line 1 sets nothing"},
         {". /etc/common.env", "=line 1 can't read another file"},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         struct environment_file file = {0};
         char text[128];
         (void)snprintf(text, sizeof text, "%s", rows[i][0]);
@@ -171,7 +171,7 @@ static void test_the_environment_of_a_unit_is_split_into_words(void **state)
 static void assert_refused(const char *path, const char *cause)
 {
     struct environment_file file = {0};
-    assert_false(environment_file_read(&file, path, NULL, NULL));
+    assert_false(environment_file_read(&file, path, nullptr, nullptr));
     assert_non_null(strstr(file.message, cause));
 }
 
@@ -200,5 +200,5 @@ int main(void)
         cmocka_unit_test(test_the_environment_of_a_unit_is_split_into_words),
         cmocka_unit_test(test_only_small_text_files_are_read),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -44,8 +44,8 @@ static struct spec spec_with(const struct key *key, const char *text)
 {
     struct spec spec = {0};
     struct spec_reader reader = reader_of(SPEC_YAML);
-    for (const struct key *row = spec_keys; row->name != NULL; row++) {
-        assert_true(spec_read(&reader, row, row == key ? text : NULL, NULL, &spec));
+    for (const struct key *row = spec_keys; row->name != nullptr; row++) {
+        assert_true(spec_read(&reader, row, row == key ? text : nullptr, nullptr, &spec));
     }
     return spec;
 }
@@ -68,8 +68,8 @@ static bool parse(const struct words *arguments, struct spec *spec)
 static void test_a_change_is_seen_where_the_key_acts(void **state)
 {
     (void)state;
-    const struct spec plain = spec_with(NULL, NULL);
-    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+    const struct spec plain = spec_with(nullptr, nullptr);
+    for (const struct key *key = spec_keys; key->name != nullptr; key++) {
         const struct spec changed = spec_with(key, sample_of(key));
         const struct spec again = spec_with(key, sample_of(key));
         for (unsigned flag = KEY_IN_REQUEST; flag <= KEY_IN_RUN; flag <<= 1) {
@@ -82,7 +82,7 @@ static void test_a_change_is_seen_where_the_key_acts(void **state)
 static void test_baton_run_gets_what_the_agent_hands_over(void **state)
 {
     (void)state;
-    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+    for (const struct key *key = spec_keys; key->name != nullptr; key++) {
         const struct spec sent = spec_with(key, sample_of(key));
         struct spec received;
         struct words arguments = {0};
@@ -101,10 +101,10 @@ static void test_baton_run_gets_what_the_agent_hands_over(void **state)
 static void test_an_option_means_what_its_key_means(void **state)
 {
     (void)state;
-    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+    for (const struct key *key = spec_keys; key->name != nullptr; key++) {
         struct spec spec;
         struct words arguments = {0};
-        if (key->option == NULL) {
+        if (key->option == nullptr) {
             continue;
         }
         words_add(&arguments, "run");
@@ -157,12 +157,12 @@ static void test_ranges(void **state)
         {"success_codes", ",", false, false},
         {"success_codes", "[0, 255]", true, true},
     };
-    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+    for (size_t i = 0; i < _Countof(rows); i++) {
         const struct key *key = key_find(spec_keys, rows[i].key);
         struct spec_reader file = reader_of(SPEC_CRONTAB);
         struct spec_reader option = reader_of(SPEC_OPTIONS);
-        if (spec_read(&file, key, rows[i].text, NULL, &(struct spec){0}) != rows[i].is_valid_in_file ||
-            spec_read(&option, key, rows[i].text, NULL, &(struct spec){0}) != rows[i].is_valid_option) {
+        if (spec_read(&file, key, rows[i].text, nullptr, &(struct spec){0}) != rows[i].is_valid_in_file ||
+            spec_read(&option, key, rows[i].text, nullptr, &(struct spec){0}) != rows[i].is_valid_option) {
             fail_msg("%s: %s", rows[i].key, rows[i].text);
         }
     }
@@ -170,8 +170,8 @@ static void test_ranges(void **state)
 
 int main(void)
 {
-    for (const struct key *key = spec_keys; key->name != NULL; key++) {
-        if (key->variable != NULL) {
+    for (const struct key *key = spec_keys; key->name != nullptr; key++) {
+        if (key->variable != nullptr) {
             (void)unsetenv(key->variable);
         }
     }
@@ -181,7 +181,7 @@ int main(void)
         cmocka_unit_test(test_an_option_means_what_its_key_means),
         cmocka_unit_test(test_ranges),
     };
-    int failed = cmocka_run_group_tests(tests, NULL, NULL);
+    int failed = cmocka_run_group_tests(tests, nullptr, nullptr);
     client_arena_close(arena);
     return failed;
 }

@@ -33,7 +33,7 @@ static void print_values(FILE *out, const struct key *key)
     unsigned long long most = key->file_most != 0 ? key->file_most : key->most;
     if (key->type == KEY_MODE) {
         (void)fprintf(out, "`%s`, `%s`, `%s`", key->words[0], key->words[1], key->words[2]);
-    } else if (key->words[0] != NULL) {
+    } else if (key->words[0] != nullptr) {
         (void)fprintf(out, "`%s`, `%s`", key->words[0], key->words[1]);
     } else if (key->type == KEY_NUMBER || key->type == KEY_HOST_COUNT) {
         const char *others = key->least > 0 ? ", a percentage, `all`" : ", a percentage";
@@ -53,13 +53,13 @@ static void render_row(const struct key *key, char row[ROW_BYTES])
 {
     FILE *out = fmemopen(row, ROW_BYTES, "w");
     const char *preset = key_describe_default(key);
-    preset = preset == NULL && (key->type == KEY_NUMBER || key->type == KEY_DURATION) ? "0" : preset;
+    preset = preset == nullptr && (key->type == KEY_NUMBER || key->type == KEY_DURATION) ? "0" : preset;
     assert_non_null(out);
-    (void)fprintf(out, key->alias != NULL ? "| `%s` or `%s` |" : "| `%s` |", key->name, key->alias);
-    (void)fprintf(out, key->option != NULL ? " `--%s` | " : " | ", key->option);
+    (void)fprintf(out, key->alias != nullptr ? "| `%s` or `%s` |" : "| `%s` |", key->name, key->alias);
+    (void)fprintf(out, key->option != nullptr ? " `--%s` | " : " | ", key->option);
     print_values(out, key);
-    (void)fprintf(out, preset != NULL ? " | %s" : " |", preset);
-    (void)fprintf(out, key->crontab_preset != NULL ? "; %s in a crontab | " : " | ", key->crontab_preset);
+    (void)fprintf(out, preset != nullptr ? " | %s" : " |", preset);
+    (void)fprintf(out, key->crontab_preset != nullptr ? "; %s in a crontab | " : " | ", key->crontab_preset);
     if ((key->flags & KEY_NEEDS_EACH) != 0) {
         (void)fputs("With `hosts: each`: ", out);
     }
@@ -93,7 +93,7 @@ static void test_the_manual_has_each_row_of_the_table(void **state)
         assert_non_null(fgets(line, sizeof line, manual));
     }
     assert_non_null(fgets(line, sizeof line, manual)); /* skips the separator line of the table */
-    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+    for (const struct key *key = spec_keys; key->name != nullptr; key++) {
         char row[ROW_BYTES];
         render_row(key, row);
         assert_non_null(fgets(line, sizeof line, manual));
@@ -110,5 +110,5 @@ static void test_the_manual_has_each_row_of_the_table(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {cmocka_unit_test(test_the_manual_has_each_row_of_the_table)};
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

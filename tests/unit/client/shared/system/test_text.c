@@ -38,7 +38,7 @@ static void control_characters_are_escaped(void **state)
         {"\xf4\x90\x80\x80", "\\xf4\\x90\\x80\\x80"}, /* beyond U+10FFFF */
         {"cut \xe6\xbc", "cut \\xe6\\xbc"},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char *escaped = text_escape(cases[i].text);
         assert_string_equal(escaped, cases[i].escaped);
         assert_int_equal(text_is_plain(cases[i].text), strcmp(cases[i].text, cases[i].escaped) == 0);
@@ -87,7 +87,7 @@ static void widths_are_those_of_a_terminal(void **state)
 
 static char *wrap(const char *text, size_t width)
 {
-    char *wrapped = NULL;
+    char *wrapped = nullptr;
     size_t len;
     FILE *file = open_memstream(&wrapped, &len);
     text_print_wrapped(file, text, (struct text_margins){0, 2, width});
@@ -109,7 +109,7 @@ static void a_command_stays_on_one_line_at_any_width(void **state)
         "# baton: hosts=each parallel=all",
     };
     (void)state;
-    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+    for (size_t i = 0; i < _Countof(commands); i++) {
         char text[256];
         (void)snprintf(text, sizeof text, "To go on without that host, run %s, and then wait.", commands[i]);
         for (size_t width = 1; width <= strlen(text); width++) {
@@ -137,5 +137,5 @@ int main(void)
         cmocka_unit_test(a_command_stays_on_one_line_at_any_width),
         cmocka_unit_test(the_words_around_a_command_are_wrapped),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -54,7 +54,7 @@ static int set_up(void **state)
     calendar = malloc(count * sizeof *calendar);
     seen = malloc(count);
     shown = malloc(count);
-    assert_true(local_minutes != NULL && calendar != NULL && seen != NULL && shown != NULL);
+    assert_true(local_minutes != nullptr && calendar != nullptr && seen != nullptr && shown != nullptr);
     for (size_t i = 0; i < count; i++) {
         time_t local = BEGIN_S + ((time_t)i - MARGIN) * 60;
         struct tm tm;
@@ -191,7 +191,7 @@ static void compare_all(const char *name, int years)
         fail_msg("%s", why);
     }
     set_zone(name, minutes);
-    for (size_t i = 0; i < sizeof lines / sizeof lines[0]; i++) {
+    for (size_t i = 0; i < _Countof(lines); i++) {
         compare(&lines[i], &zone, minutes);
     }
 }
@@ -242,7 +242,7 @@ static void test_clock_changes_by_hand(void **state)
     char why[256];
     struct zone zone;
     assert_true(zone_make(&zone, "Europe/Berlin", 1774700000, why, sizeof why));
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct cron cron;
         int64_t next_s = 0;
         assert_true(cron_parse(cases[i].line, &cron, why, sizeof why));
@@ -266,20 +266,20 @@ static void test_the_marker_is_added_only_where_it_changes_a_firing(void **state
         {" TZ=Europe/Berlin 0 */2 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX,
          " TZ=Europe/Berlin DST=cron 0 */2 * * *"},
         {"30 0-23 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, "DST=cron 30 0-23 * * *"},
-        {"DST=cron */5 0-6 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, NULL},
-        {"*/5 0-6 * * *", "UTC", BEGIN_S, INT64_MAX, NULL},
-        {"*/5 0-6 * * *", "America/Sao_Paulo", BEGIN_S, INT64_MAX, NULL}, /* its last change was in 2019 */
-        {"*/5 9-17 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, NULL},
-        {"*/5 0-6 * * mon-fri", "Europe/Berlin", BEGIN_S, INT64_MAX, NULL},
-        {"*/5 * * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, NULL},
-        {"30 2 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, NULL},
-        {"@every 5m", "Europe/Berlin", BEGIN_S, INT64_MAX, NULL},
-        {"* 2 * * *", "Europe/Berlin", BACK_S - 120, BACK_S - 1, NULL},
+        {"DST=cron */5 0-6 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, nullptr},
+        {"*/5 0-6 * * *", "UTC", BEGIN_S, INT64_MAX, nullptr},
+        {"*/5 0-6 * * *", "America/Sao_Paulo", BEGIN_S, INT64_MAX, nullptr}, /* its last change was in 2019 */
+        {"*/5 9-17 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, nullptr},
+        {"*/5 0-6 * * mon-fri", "Europe/Berlin", BEGIN_S, INT64_MAX, nullptr},
+        {"*/5 * * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, nullptr},
+        {"30 2 * * *", "Europe/Berlin", BEGIN_S, INT64_MAX, nullptr},
+        {"@every 5m", "Europe/Berlin", BEGIN_S, INT64_MAX, nullptr},
+        {"* 2 * * *", "Europe/Berlin", BACK_S - 120, BACK_S - 1, nullptr},
         {"* 2 * * *", "Europe/Berlin", BACK_S - 120, BACK_S, "DST=cron * 2 * * *"},
         {"* 2 * * *", "Europe/Berlin", BACK_S + 3599, BACK_S + 86400, "DST=cron * 2 * * *"},
-        {"* 2 * * *", "Europe/Berlin", BACK_S + 3600, BACK_S + 86400, NULL},
+        {"* 2 * * *", "Europe/Berlin", BACK_S + 3600, BACK_S + 86400, nullptr},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char why[256];
         char name[ZONE_NAME_BYTES];
         char marked[TIMETABLE_TEXT_BYTES];
@@ -289,7 +289,7 @@ static void test_the_marker_is_added_only_where_it_changes_a_firing(void **state
         assert_true(zone_make(&zone, cases[i].zone, BEGIN_S, why, sizeof why));
         assert_true(timetable_parse(cases[i].text, &timetable, name, why, sizeof why));
         bool is_marked = timetable_mark_dst(&timetable, cases[i].text, cases[i].after_s, cases[i].until_s, marked);
-        assert_string_equal(is_marked ? marked : "", cases[i].marked != NULL ? cases[i].marked : "");
+        assert_string_equal(is_marked ? marked : "", cases[i].marked != nullptr ? cases[i].marked : "");
         assert_true(timetable_parse(is_marked ? marked : cases[i].text, &parsed, name, why, sizeof why));
         assert_int_equal(timetable.cron.follows_clock, parsed.cron.follows_clock);
     }
@@ -302,7 +302,7 @@ static void test_days_that_never_come(void **state)
     char why[256];
     struct zone zone;
     assert_true(zone_make(&zone, "Europe/Berlin", BEGIN_S, why, sizeof why));
-    for (size_t i = 0; i < sizeof never / sizeof never[0]; i++) {
+    for (size_t i = 0; i < _Countof(never); i++) {
         struct cron cron;
         int64_t next_s;
         assert_true(cron_parse(never[i], &cron, why, sizeof why));
@@ -349,7 +349,7 @@ static void test_wrong_lines(void **state)
         "DST=other * * * * *",
         "DST=cron DST=cron * * * * *",
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         struct cron cron;
         char why[256] = "";
         if (cron_parse(wrong[i], &cron, why, sizeof why)) {
@@ -365,7 +365,7 @@ static void test_zones_that_do_not_exist(void **state)
     static const char *const wrong[] = {"Europe/Berlln",  "",       "../../../etc/passwd",
                                         "/etc/localtime", "Europe", "zone.tab",
                                         "CET-1CEST",      ":UTC",   "right/Europe/Berlin"};
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         struct zone zone;
         char why[256] = "";
         if (zone_make(&zone, wrong[i], BEGIN_S, why, sizeof why)) {

@@ -111,7 +111,7 @@ static void check_firings(const char *text)
 static void for_all_zones_and_seeds(void (*check)(void))
 {
     char why[256];
-    for (size_t i = 0; i < sizeof zone_names / sizeof zone_names[0]; i++) {
+    for (size_t i = 0; i < _Countof(zone_names); i++) {
         assert_true(zone_make(&zone, zone_names[i], NOW_S, why, sizeof why));
         assert_int_equal(setenv("TZ", zone_names[i], 1), 0);
         tzset();
@@ -239,5 +239,5 @@ int main(void)
         cmocka_unit_test(test_periods_fire_as_the_search_says),
         cmocka_unit_test(test_the_first_firing_is_named_no_earlier_than_the_others),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

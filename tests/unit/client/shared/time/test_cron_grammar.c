@@ -30,7 +30,7 @@ static int set_up(void **state)
 {
     (void)state;
     char why[256];
-    for (size_t i = 0; i < sizeof calendar / sizeof calendar[0]; i++) {
+    for (size_t i = 0; i < _Countof(calendar); i++) {
         assert_non_null(gmtime_r(&(time_t){BEGIN_S + (time_t)i * DAY_S}, &calendar[i]));
     }
     return zone_make(&utc, "utc", BEGIN_S, why, sizeof why) ? 0 : -1;
@@ -276,7 +276,7 @@ static void test_spellings_of_other_schedulers(void **state)
         {"CRON_TZ=Asia/Tokyo @hourly", "Asia/Tokyo", 3600},
         {"TZ=UTC\t0 3 * * *", "UTC", 3 * 3600},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct timetable timetable = {.zone = &utc};
         char zone[ZONE_NAME_BYTES];
         char why[256];
@@ -293,7 +293,7 @@ static void test_six_fields_that_end_with_a_year_are_refused(void **state)
 {
     (void)state;
     static const char *const texts[] = {"0 12 * * ? *", "0 12 ? * 2 *", "0/5 8-17 ? * MON-FRI *"};
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         struct cron cron;
         char why[256];
         assert_false(cron_parse(texts[i], &cron, why, sizeof why));
@@ -309,5 +309,5 @@ int main(void)
         cmocka_unit_test(test_spellings_of_other_schedulers),
         cmocka_unit_test(test_six_fields_that_end_with_a_year_are_refused),
     };
-    return cmocka_run_group_tests(tests, set_up, NULL);
+    return cmocka_run_group_tests(tests, set_up, nullptr);
 }

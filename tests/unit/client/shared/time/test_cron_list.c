@@ -31,7 +31,7 @@ static size_t draw(size_t count)
     return (size_t)(random_state >> 33) % count;
 }
 
-#define DRAW_FROM(choices) ((choices)[draw(sizeof(choices) / sizeof((choices)[0]))])
+#define DRAW_FROM(choices) ((choices)[draw(_Countof(choices))])
 
 static void zone_load(const char *name)
 {
@@ -152,7 +152,7 @@ static void test_a_list_fires_at_the_merged_firings_of_its_expressions(void **st
         "UTC", "Europe/Berlin", "Australia/Lord_Howe", "America/Havana", "Antarctica/Troll", "Pacific/Chatham"};
     static struct sample sample;
     size_t gaps = 0;
-    for (size_t z = 0; z < sizeof zones / sizeof zones[0]; z++) {
+    for (size_t z = 0; z < _Countof(zones); z++) {
         zone_load(zones[z]);
         for (size_t seed = 0; seed < SEEDS; seed++) {
             random_state = z * SEEDS + seed;
@@ -194,9 +194,9 @@ static void test_a_wrong_list_is_refused_with_its_faulty_part(void **state)
     struct timetable timetable;
     char zone_name[ZONE_NAME_BYTES];
     char why[256];
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         assert_false(timetable_parse(cases[i][0], &timetable, zone_name, why, sizeof why));
-        if (strstr(why, cases[i][1]) == NULL) {
+        if (strstr(why, cases[i][1]) == nullptr) {
             fail_msg("%s: %s", cases[i][0], why);
         }
     }
@@ -252,5 +252,5 @@ int main(void)
         cmocka_unit_test(test_the_marker_is_added_once_for_any_expression_that_needs_it),
         cmocka_unit_test(test_a_step_of_weeks_is_found_in_any_expression),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -28,7 +28,7 @@ static void rfc_3339_has_an_offset(void **state)
     assert_int_equal(utc("2027-1-4t7:0:0+0100"), 1799042400);
     assert_int_equal(utc("2027-01-04T05:59:60z"), 1799042400);
     assert_false(datetime_parse("2027-01-04T06:00:00", &at_s));
-    assert_false(datetime_parse(NULL, &at_s));
+    assert_false(datetime_parse(nullptr, &at_s));
 }
 
 static void a_local_time_is_the_next_such_one(void **state)
@@ -50,7 +50,7 @@ static void a_local_time_is_the_next_such_one(void **state)
         {"2027-07-04T06:00:00Z", "2027-07-04T06:00:00Z"},
     };
     assert_int_equal(setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1), 0);
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         int64_t at_s = 0;
         assert_true(datetime_parse_local(cases[i][0], utc("2027-03-27T06:00:00Z"), &at_s));
         assert_int_equal(at_s, utc(cases[i][1]));
@@ -62,7 +62,7 @@ static void only_a_time_without_a_date_follows_a_later_start(void **state)
     (void)state;
     static const char *const ends[] = {"06:00", "sunday 06:00", "tomorrow 06:00"};
     assert_int_equal(setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1), 0);
-    for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
+    for (size_t i = 0; i < _Countof(ends); i++) {
         int64_t at_s = 0;
         assert_true(datetime_parse_after(ends[i], utc("2027-03-27T00:00:00Z"), utc("2027-03-28T00:00:00Z"), &at_s));
         assert_int_equal(at_s, utc("2027-03-28T04:00:00Z"));
@@ -80,7 +80,7 @@ static void a_past_day_is_all_of_the_last_such_one(void **state)
         {"06:00", "2027-03-28T04:00:00Z", "2027-03-28T04:00:00Z"},
     };
     assert_int_equal(setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1), 0);
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct datetime_span span;
         assert_true(datetime_parse_past(cases[i][0], utc("2027-03-28T22:30:00Z"), &span));
         assert_int_equal(span.first_s, utc(cases[i][1]));
@@ -104,7 +104,7 @@ static void days_later_it_is_the_same_time_of_day(void **state)
         {"America/Santiago", "2027-09-05", "2027-09-09T03:00:00Z"}, /* this day begins at 01:00 */
     };
     int64_t at_s = 0;
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         zone_set(cases[i][0]);
         assert_true(datetime_parse_days_later(cases[i][1], utc("2027-03-25T12:00:00Z"), 4, &at_s));
         assert_int_equal(at_s, utc(cases[i][2]));
@@ -120,7 +120,7 @@ static void a_time_with_its_zone_is_read_back(void **state)
         {"Africa/Abidjan", "2027-07-04 12:00:00 GMT"}, {"UTC+2", "2027-07-04 10:00:00 -0200"},
         {"Europe/berlin", "2027-07-04 12:00:00 UTC"},
     };
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char text[64];
         int64_t at_s = 0;
         zone_set(cases[i][0]);
@@ -138,11 +138,11 @@ static void tz_must_name_a_zone_exactly(void **state)
     static const char *const valid[] = {"Europe/Berlin", ":Europe/Berlin", "/usr/share/zoneinfo/Asia/Tokyo"};
     static const char *const invalid[] = {"Europe/berlin", "Europe/Berlin ", "Europe", "Berlin",
                                           "CEST",          "zone.tab",       "+02:00", "/none"};
-    for (size_t i = 0; i < sizeof valid / sizeof valid[0]; i++) {
+    for (size_t i = 0; i < _Countof(valid); i++) {
         zone_set(valid[i]);
         assert_true(tz_variable_is_valid());
     }
-    for (size_t i = 0; i < sizeof invalid / sizeof invalid[0]; i++) {
+    for (size_t i = 0; i < _Countof(invalid); i++) {
         zone_set(invalid[i]);
         assert_false(tz_variable_is_valid());
     }
@@ -155,7 +155,7 @@ static void utc_and_posix_rules_need_no_tzdata(void **state)
                                         "GMT",     "UTC0",         ":/etc/localtime",
                                         "EST5EDT", "<+0530>-5:30", "CET-1CEST,M3.5.0,M10.5.0/3"};
     assert_int_equal(setenv("TZDIR", "/none", 1), 0);
-    for (size_t i = 0; i < sizeof valid / sizeof valid[0]; i++) {
+    for (size_t i = 0; i < _Countof(valid); i++) {
         zone_set(valid[i]);
         assert_true(tz_variable_is_valid());
     }
@@ -173,7 +173,7 @@ static void anything_else_is_refused(void **state)
     static const char *const wrong[] = {"",           "6",           "24:00",   "06:60",    "06:0",
                                         "06:00x",     "mo 06:00",    "mondays", "monday 6", "2027-02-29",
                                         "2027-00-10", "2027-01-04 ", "2h",      "06:00Z",   "2027-02-30T06:00:00Z"};
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         int64_t at_s;
         assert_false(datetime_parse_local(wrong[i], 1799042400, &at_s));
     }
@@ -192,5 +192,5 @@ int main(void)
         cmocka_unit_test(utc_and_posix_rules_need_no_tzdata),
         cmocka_unit_test(anything_else_is_refused),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -30,7 +30,7 @@ static void what_people_write_is_understood(void **state)
         {"007s", 7000},
         {"9007199254740991ms", 9007199254740991},
     };
-    for (size_t i = 0; i < sizeof right / sizeof right[0]; i++) {
+    for (size_t i = 0; i < _Countof(right); i++) {
         uint64_t ms = 1;
         assert_true(duration_parse(right[i].text, &ms));
         assert_int_equal(ms, right[i].ms);
@@ -66,7 +66,7 @@ static void what_is_no_duration_is_refused(void **state)
         "1h\n",
         "٣s",
     };
-    for (size_t i = 0; i < sizeof wrong / sizeof wrong[0]; i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         uint64_t ms = 4711;
         if (duration_parse(wrong[i], &ms)) {
             fail_msg("\"%s\" was taken for %lu ms", wrong[i], (unsigned long)ms);
@@ -90,7 +90,7 @@ static void what_is_printed_is_short(void **state)
         {604800000, "7d"},  {3601000, "60m1s"},
         {7200001, "2h1ms"}, {UINT64_MAX, "213503982334d14h25m51s615ms"},
     };
-    for (size_t i = 0; i < sizeof right / sizeof right[0]; i++) {
+    for (size_t i = 0; i < _Countof(right); i++) {
         char text[32];
         duration_format(right[i].ms, text, sizeof text);
         assert_string_equal(text, right[i].text);
@@ -135,5 +135,5 @@ int main(void)
         cmocka_unit_test(what_is_printed_is_understood),
         cmocka_unit_test(durations_in_tables_are_rounded_down),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -28,7 +28,7 @@ static void test_previous_is_the_inverse_of_next(void **state)
     (void)state;
     static const char *const texts[] = {"* * * * * *", "*/7 * * * *", "30 2 * * *",  "* 0-20 2 * * *",
                                         "0 0 L * *",   "0 3 * * 5#5", "@every 100m", "0,1,59 1-3 * * *"};
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         struct timetable timetable = timetable_of(texts[i], "Europe/Berlin");
         int64_t at_s;
         assert_true(timetable_next(&timetable, MARCH_2027_S + 27 * DAY_S + HOUR_S - 10, &at_s));
@@ -86,7 +86,7 @@ static void test_count_is_the_number_of_steps(void **state)
                                         "0 0 L * *",      "*/7 * * * *", "@every 100m"};
     const int64_t changes_s[] = {MARCH_2027_S + 27 * DAY_S + HOUR_S, MARCH_2027_S + 244 * DAY_S + HOUR_S};
     const int64_t starts_s[] = {-5 * DAY_S, -1801, -1, 0, 1799};
-    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         struct timetable timetable = timetable_of(texts[i], "Europe/Berlin");
         for (size_t k = 0; k < 10; k++) {
             int64_t after_s = changes_s[k / 5] + starts_s[k % 5];
@@ -108,5 +108,5 @@ int main(void)
         cmocka_unit_test(test_previous_reaches_years_back),
         cmocka_unit_test(test_early_is_a_minute_or_a_quarter_of_the_gap),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -57,7 +57,7 @@ static void test_every_zone_has_the_offsets_of_the_c_library(void **state)
     assert_non_null(list);
     int count = 0;
     char name[ZONE_NAME_BYTES];
-    for (char line[512]; fgets(line, sizeof line, list) != NULL;) {
+    for (char line[512]; fgets(line, sizeof line, list) != nullptr;) {
         if (line[0] != '#' && sscanf(line, "%*s %*s %63s", name) == 1) {
             libc_use(name);
             compare_zone(name, YEAR_2026_S);
@@ -74,7 +74,7 @@ static void test_each_form_of_a_rule(void **state)
     (void)state;
     static const char *const rules[] = {"AAA3BBB,J60/0,J300", "AAA-5:30BBB-7,59/-3,280/26:15",
                                         "<+10>-10<+11>,M10.5.0,M2.1.3/3", "IST-1GMT0,M10.5.0,M3.5.0/1", "<-03>3"};
-    for (size_t i = 0; i < sizeof rules / sizeof rules[0]; i++) {
+    for (size_t i = 0; i < _Countof(rules); i++) {
         struct zone_rule rule;
         assert_true(zone_rule_parse(rules[i], &rule));
         libc_use(rules[i]);
@@ -111,7 +111,7 @@ static void test_wrong_rules_are_refused(void **state)
                                         "CET-1CEST,1,2/168",
                                         "CET-1CEST,1,2,",
                                         "CET99999999999"};
-    for (size_t i = 0; i < sizeof rules / sizeof rules[0]; i++) {
+    for (size_t i = 0; i < _Countof(rules); i++) {
         struct zone_rule rule;
         assert_false(zone_rule_parse(rules[i], &rule));
     }
@@ -130,7 +130,7 @@ static void test_the_host_zone_follows_tz_only_if_asked(void **state)
     char why[256];
     assert_int_equal(unsetenv("TZ"), 0);
     assert_true(zone_host_name(true, system, why, sizeof why));
-    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         libc_use(cases[i][0]);
         assert_true(zone_host_name(true, name, why, sizeof why));
         assert_string_equal(name, cases[i][1]);
@@ -179,5 +179,5 @@ int main(void)
         cmocka_unit_test(test_the_host_zone_follows_tz_only_if_asked),
         cmocka_unit_test(test_a_link_to_utc_with_other_rules_is_not_utc),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -69,7 +69,7 @@ static void test_utc_needs_no_file(void **state)
     assert_int_equal(mkdir(etc, 0700) | setenv("TZDIR", folder, 1), 0);
     for (int is_covered = 0; is_covered <= 1; is_covered++) {
         assert_true(!is_covered || symlink("/usr/share/zoneinfo/Asia/Tokyo", covered) == 0);
-        for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        for (size_t i = 0; i < _Countof(names); i++) {
             struct zone zone;
             char why[256];
             assert_true(zone_make(&zone, names[i], WINTER_S, why, sizeof why));
@@ -161,7 +161,7 @@ static void test_a_missing_or_damaged_source_only_loses_links(void **state)
         "L West/4567890123456789012345678901234567890123456789012345678901234567890 Old\n",
     };
     assert_unknown("Old");
-    for (size_t i = 0; i < sizeof damaged / sizeof damaged[0]; i++) {
+    for (size_t i = 0; i < _Countof(damaged); i++) {
         write_source(damaged[i]);
         assert_unknown("Old");
         assert_zone("West", -5);
@@ -176,7 +176,7 @@ static void test_a_cached_zone_follows_an_update_of_its_link(void **state)
     (void)state;
     struct zone_cache cache = {0};
     char why[256];
-    int64_t now_s = time(NULL) + 10; /* the cache does not trust the timestamp of a file that was just written */
+    int64_t now_s = time(nullptr) + 10; /* the cache does not trust the timestamp of a file that was just written */
     write_source("L West Old\n");
     const struct zone *zone = zone_cache_get(&cache, "Old", now_s, why, sizeof why);
     assert_non_null(zone);
@@ -201,7 +201,7 @@ static void test_slim_files_equal_the_system_ones(void **state)
     assert_non_null(mkdtemp(folder));
     (void)snprintf(command, sizeof command, "/usr/sbin/zic -b slim -d %s /usr/share/zoneinfo/tzdata.zi", folder);
     assert_int_equal(system(command), 0);
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+    for (size_t i = 0; i < _Countof(names); i++) {
         struct zone slim;
         struct zone usual;
         char why[256];
@@ -249,5 +249,5 @@ int main(void)
         cmocka_unit_test(test_slim_files_equal_the_system_ones),
         cmocka_unit_test(test_a_file_without_transitions_follows_its_footer),
     };
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }
