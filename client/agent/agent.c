@@ -162,7 +162,8 @@ static int begin(struct agent *agent, struct config *config)
     agent->obstacles = obstacles_open();
     config = agent->sync != nullptr ? legacy_ids_restore(agent, config) : config;
     if (agent->signals < 0 || agent->clock < 0 || agent->channels < 0 || agent->checks < 0 || agent->sync == nullptr ||
-        agent->link == nullptr || agent->tasks == nullptr || agent->obstacles == nullptr || !agent_take_config(agent, config)) {
+        agent->link == nullptr || agent->tasks == nullptr || agent->obstacles == nullptr ||
+        !agent_take_config(agent, config)) {
         command_complain("the agent can't start: %s", strerror(errno));
         config_close(config);
         return EXIT_OUTPUT;
@@ -279,7 +280,8 @@ static int parse(int argc, char **argv, struct agent *agent, struct check_flags 
         {"system", 0, nullptr, "the crontab has a user column, as /etc/crontab does", .flag = &is_system},
         {"inherit", 0, nullptr, "give a crontab's jobs the agent's environment and directory",
          .flag = &agent->options.inherits},
-        {"seconds", 0, nullptr, "read lines as supercronic does: up to seven time\nfields, and % is an ordinary character",
+        {"seconds", 0, nullptr,
+         "read lines as supercronic does: up to seven time\nfields, and % is an ordinary character",
          .flag = &agent->options.has_seconds},
         {"set", 0, "KEY=VALUE", "set a default that the file doesn't set; may be repeated",
          .pairs = &agent->options.settings},

@@ -11,7 +11,6 @@
 #define BATON_AGENT_AGENT_H
 
 #include <search.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

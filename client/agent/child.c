@@ -26,8 +26,8 @@ enum { UNRIVALLED_RUNS = 64 };
 bool child_start(struct agent *agent, struct pending *pending, json_t *turn)
 {
     struct child *child = &pending->child;
-    *child =
-        (struct child){.launched_ms = agent->now.boot_ms, .is_confirming = turn == nullptr, .is_resumed = turn != nullptr};
+    *child = (struct child){
+        .launched_ms = agent->now.boot_ms, .is_confirming = turn == nullptr, .is_resumed = turn != nullptr};
     if (!launch_start(agent, pending, turn)) {
         struct outcome failure;
         outcome_of_failed_start(errno, &failure);

@@ -216,7 +216,8 @@ static uint64_t advance_job(struct agent *agent, struct job_state *job_state)
 static bool needs_every_visit(const struct job_state *job_state)
 {
     const struct pending *pending = job_state->pendings;
-    while (pending != nullptr && pending->check == nullptr && pending->preparation == nullptr && !slots_concern(pending)) {
+    while (pending != nullptr && pending->check == nullptr && pending->preparation == nullptr &&
+           !slots_concern(pending)) {
         pending = pending->next;
     }
     return pending != nullptr;
@@ -336,7 +337,8 @@ bool dispatch_is_idle(const struct agent *agent)
         return false;
     }
     for (int i = 0; i < agent->job_state_count; i++) {
-        for (const struct pending *pending = agent->job_states[i]->pendings; pending != nullptr; pending = pending->next) {
+        for (const struct pending *pending = agent->job_states[i]->pendings; pending != nullptr;
+             pending = pending->next) {
             if (!agent->detaches || pending->child.pid == 0) {
                 return false;
             }

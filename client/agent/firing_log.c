@@ -148,7 +148,8 @@ void firing_log_output(struct agent *agent, const struct pending *pending, enum 
 void firing_log_timetable(struct agent *agent, struct job_state *job_state, const char *text)
 {
     if (!job_state->has_timetable_warning) {
-        log_event(&agent->log, LOG_WARNING, "timetable warning", "schedule", job_state->schedule, "reason", text, nullptr);
+        log_event(&agent->log, LOG_WARNING, "timetable warning", "schedule", job_state->schedule, "reason", text,
+                  nullptr);
     }
     job_state->has_timetable_warning = true;
 }
@@ -168,6 +169,7 @@ void firing_log_run(struct agent *agent, const struct pending *pending, const st
               outcome->exit_code >= 0 ? LOG_NUMBER(outcome->exit_code) : nullptr, "token",
               outcome->token != 0 ? LOG_NUMBER(outcome->token) : nullptr, "attempt",
               outcome->attempt > 1 ? LOG_NUMBER(outcome->attempt) : nullptr, "reason",
-              outcome->text[0] != 0 ? outcome->text : nullptr, "source", job != nullptr ? source : nullptr, "description",
-              job != nullptr ? job->spec.description : nullptr, "hint", is_blocked ? sandbox_advice() : nullptr, nullptr);
+              outcome->text[0] != 0 ? outcome->text : nullptr, "source", job != nullptr ? source : nullptr,
+              "description", job != nullptr ? job->spec.description : nullptr, "hint",
+              is_blocked ? sandbox_advice() : nullptr, nullptr);
 }

@@ -240,8 +240,8 @@ void job_state_switch(struct job_state *job_state, struct job_state *previous, c
         if (!old->is_trigger && !old->is_catch_up && !old->is_accounted && old->child.pid == 0 &&
             old->cancelled_by == nullptr) {
             const struct pending pending = pending_planned(job_state, old->planned_at_s, 0);
-            old->is_accounted =
-                job_state_find(job_state, old->firing.name) == nullptr && pending_add(job_state, &pending, now) != nullptr;
+            old->is_accounted = job_state_find(job_state, old->firing.name) == nullptr &&
+                                pending_add(job_state, &pending, now) != nullptr;
             pending_cancel(old, "its job has another id now");
         }
     }
@@ -334,8 +334,8 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
         return drop_predating(planned_s, miss);
     }
     bool awaits_ledger = !job_state->knows_ledger && depends_on_ledger(&pending, late_ms);
-    pending.is_catch_up =
-        (pending.may_predate_schedule && !job_state->is_declared) || awaits_ledger || job_state->job->legacy_id != nullptr;
+    pending.is_catch_up = (pending.may_predate_schedule && !job_state->is_declared) || awaits_ledger ||
+                          job_state->job->legacy_id != nullptr;
     return pending_add(job_state, &pending, now) == nullptr &&
            drop(job_state, planned_s, SKIP_OTHER, "out of memory", miss);
 }
@@ -345,7 +345,8 @@ bool job_state_advance(struct job_state *job_state, const struct moment *now, st
     if (job_state->job != nullptr && job_state->has_next) {
         follow_zone(job_state, now);
     }
-    while (job_state->job != nullptr && job_state->has_next && job_state->next_s * SECOND_MS <= plan_ms(job_state, now)) {
+    while (job_state->job != nullptr && job_state->has_next &&
+           job_state->next_s * SECOND_MS <= plan_ms(job_state, now)) {
         if (take_up_next(job_state, now, miss)) {
             return true;
         }

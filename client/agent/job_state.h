@@ -7,7 +7,6 @@
 #ifndef BATON_AGENT_JOB_STATE_H
 #define BATON_AGENT_JOB_STATE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "agent/pending.h"

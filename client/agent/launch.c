@@ -175,7 +175,7 @@ static bool send_handover(int channel, const struct agent *agent, const struct p
                                 .margin_ms = pending->job->spec.margin_ms,
                                 .agent_began_ms = agent->began.boot_ms};
     return turn != nullptr ? handover_send_stored(channel, &handover, turn, &pending->job->spec)
-                        : send_grant(channel, agent, pending, &handover);
+                           : send_grant(channel, agent, pending, &handover);
 }
 
 /* Starts the `baton run` for the grant in `pending->request`, and sets the child's `pid` and `channel`. The process

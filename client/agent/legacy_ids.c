@@ -68,7 +68,8 @@ void legacy_ids_apply(struct agent *agent, struct load *load)
     for (int i = 0; i < agent->config->job_count; i++) {
         const struct config_job *job = &agent->config->jobs[i];
         bool is_used = job->legacy_id != nullptr && strcmp(job->legacy_id, job->spec.id) == 0;
-        if (job->legacy_id != nullptr && is_used != (json_object_get(load->options.legacy_ids, job->legacy_id) != nullptr)) {
+        if (job->legacy_id != nullptr &&
+            is_used != (json_object_get(load->options.legacy_ids, job->legacy_id) != nullptr)) {
             int64_t planned_s = cancel_held(agent, agent->job_states[i]);
             (void)json_object_set_new(moved, job->legacy_id, json_integer(is_used ? planned_s : 0));
         }

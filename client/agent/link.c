@@ -139,7 +139,8 @@ static bool is_batch_cancelled(void *context)
 static bool is_route_refused(const struct acquire_reply *reply)
 {
     int status = reply->result.http_status;
-    return reply->response == nullptr && status / 100 == 4 && (status == 404 || reply->result.status == BATON_UNAVAILABLE);
+    return reply->response == nullptr && status / 100 == 4 &&
+           (status == 404 || reply->result.status == BATON_UNAVAILABLE);
 }
 
 static bool is_outage(const struct acquire_reply *reply)

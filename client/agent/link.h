@@ -7,7 +7,6 @@
 #define BATON_AGENT_LINK_H
 
 #include <pthread.h>
-#include <stdbool.h>
 
 #include "lib/acquire_batch.h"
 

@@ -6,7 +6,6 @@
 #define BATON_AGENT_OUTCOME_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "baton.h"

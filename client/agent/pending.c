@@ -172,7 +172,8 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
         /* If the hosts of a rolling job take turns, they all draw the same jitter, and only a small spread differs.
          * Their requests must arrive together, because the service waits only a few seconds for the host whose turn is
          * next. */
-        bool takes_turns = job->spec.constraints.parallel != BATON_PARALLEL_ALL || job->spec.constraints.group != nullptr;
+        bool takes_turns =
+            job->spec.constraints.parallel != BATON_PARALLEL_ALL || job->spec.constraints.group != nullptr;
         return firing_times_draw_ms(takes_turns ? "" : holder, job->spec.id, firing->name,
                                     MAX(jitter_ms, spread_ms) - spread_ms) +
                firing_times_draw_ms(holder, job->schedule, firing->name, spread_ms);

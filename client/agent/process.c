@@ -64,7 +64,7 @@ enum { FAILURES = 512 };
 static volatile struct failure {
     pid_t pid;
     int error;
-} * failures;
+} *failures;
 
 static bool map_failures(void)
 {

@@ -3,7 +3,6 @@
 #ifndef BATON_AGENT_PROCESS_H
 #define BATON_AGENT_PROCESS_H
 
-#include <stdbool.h>
 #include <sys/types.h>
 
 #include "base/words.h"

@@ -36,7 +36,7 @@ static struct job_state *job_state_new(struct agent *agent, const char *schedule
 {
     struct job_state *job_state = calloc(1, sizeof *job_state);
     if (job_state != nullptr && ((job_state->schedule = strdup(schedule)) == nullptr ||
-                              tsearch(job_state, &agent->job_index, job_state_compare) == nullptr)) {
+                                 tsearch(job_state, &agent->job_index, job_state_compare) == nullptr)) {
         free(job_state->schedule);
         free(job_state);
         return nullptr;
@@ -158,8 +158,8 @@ static void retire_or_remove(const struct agent *agent, struct job_state *job_st
                              bool may_be_edited)
 {
     struct config *own = agent_config_of(agent, job_state);
-    if (job_state->job == nullptr || (job_state->former == nullptr && !may_be_edited) || !has_same_service(own, config) ||
-        job_state_retirement_ms(job_state, &agent->now) == 0) {
+    if (job_state->job == nullptr || (job_state->former == nullptr && !may_be_edited) ||
+        !has_same_service(own, config) || job_state_retirement_ms(job_state, &agent->now) == 0) {
         remove_job(job_state);
     } else if (job_state->former == nullptr) {
         job_state->former = config_retain(own);

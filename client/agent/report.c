@@ -13,7 +13,8 @@
  * firing has already had a refusal or an attempt. */
 static bool is_running(const struct pending *pending)
 {
-    enum firing_state state = pending != nullptr && !pending_is_standby(pending) ? pending->firing.state : FIRING_WAITING;
+    enum firing_state state =
+        pending != nullptr && !pending_is_standby(pending) ? pending->firing.state : FIRING_WAITING;
     return state == FIRING_ASKING || state == FIRING_STARTING || state == FIRING_RUNNING;
 }
 
@@ -49,9 +50,9 @@ static json_t *job_render(const struct job_state *job_state)
                      "schedule", job_state->schedule, "state", state, "occurrence",
                      pending != nullptr ? pending->firing.name : nullptr, "standbys",
                      job_state_count(job_state, pending_is_standby), "next_at",
-                     instant_or_null(job_state->job != nullptr && job_state->has_next, job_state->next_s), "last_outcome",
-                     job_state->has_run ? outcome_run_names[job_state->last_run] : nullptr, "last_ended_at",
-                     instant_or_null(job_state->has_run, job_state->last_end_s), "last_success_at",
+                     instant_or_null(job_state->job != nullptr && job_state->has_next, job_state->next_s),
+                     "last_outcome", job_state->has_run ? outcome_run_names[job_state->last_run] : nullptr,
+                     "last_ended_at", instant_or_null(job_state->has_run, job_state->last_end_s), "last_success_at",
                      instant_or_null(job_state->last_success_s != 0, job_state->last_success_s));
 }
 

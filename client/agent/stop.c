@@ -45,7 +45,8 @@ void stop_begin(struct agent *agent, int signal_number)
     }
     static const char *const names[NSIG] = {
         [SIGINT] = "SIGINT", [SIGQUIT] = "SIGQUIT", [SIGTERM] = "SIGTERM", [SIGUSR1] = "SIGUSR1"};
-    log_event(&agent->log, LOG_INFO, "stopping", "signal", names[signal_number], "running", LOG_NUMBER(running), nullptr);
+    log_event(&agent->log, LOG_INFO, "stopping", "signal", names[signal_number], "running", LOG_NUMBER(running),
+              nullptr);
     (void)hooks_tend(agent, agent->stops);
     agent->stop_signal = agent->stops ? SIGINT : signal_number;
     agent->stops = true;

@@ -126,7 +126,8 @@ static const char *value_parse(const char *at, char value[PATH_MAX])
 static const char *value_check(const struct client_file *file, const char *value, struct baton_result *result)
 {
     if (value == file->ca_file || value == file->token_file) {
-        return is_absolute(value) && !name_has_control(value) ? nullptr : "the value must be the absolute path of a file";
+        return is_absolute(value) && !name_has_control(value) ? nullptr
+                                                              : "the value must be the absolute path of a file";
     }
     const struct baton_options options = {.endpoints = value == file->endpoints ? value : nullptr,
                                           .holder = value == file->holder ? value : "unset"};
@@ -177,7 +178,8 @@ static const char *file_read(int fd, char text[FILE_BYTES_MAX + 1])
     if (strlen(text) != (size_t)len) {
         return "it is UTF-16 or binary: save it as UTF-8";
     }
-    return strchr(text, '\n') == nullptr && strchr(text, '\r') != nullptr ? "its lines end in CR alone: use LF" : nullptr;
+    return strchr(text, '\n') == nullptr && strchr(text, '\r') != nullptr ? "its lines end in CR alone: use LF"
+                                                                          : nullptr;
 }
 
 static bool file_load(struct client_file *file)
@@ -247,7 +249,8 @@ static bool token_check_group(struct client_file *file)
  * endpoints that the file doesn't list. */
 static bool holder_is_inherited(const struct client_file *file, const char *holder)
 {
-    return getenv("BATON_SCHEDULE") != nullptr && holder == getenv("BATON_HOLDER") && text_is_same(holder, file->holder);
+    return getenv("BATON_SCHEDULE") != nullptr && holder == getenv("BATON_HOLDER") &&
+           text_is_same(holder, file->holder);
 }
 
 bool client_file_apply(struct client_file *file, struct baton_options *options)

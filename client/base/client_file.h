@@ -7,7 +7,6 @@
 #define BATON_BASE_CLIENT_FILE_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 #include "baton.h"
 

@@ -2,7 +2,6 @@
 #ifndef BATON_BASE_CLOCK_H
 #define BATON_BASE_CLOCK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/moment.h"

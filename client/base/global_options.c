@@ -97,9 +97,9 @@ int common_open(const struct common *common, struct baton **client)
         command_complain("%s", file.why);
         return EXIT_USAGE;
     }
-    if (common->is_patient
-            ? client_open_patient(&options, client, &result) == BATON_OK
-            : baton_open(&options, client, &result) == BATON_OK && secret_require(options.token_file, nullptr, &result)) {
+    if (common->is_patient ? client_open_patient(&options, client, &result) == BATON_OK
+                           : baton_open(&options, client, &result) == BATON_OK &&
+                                 secret_require(options.token_file, nullptr, &result)) {
         (*client)->is_ca_scoped = options.ca_file == file.ca_file;
         result_clean((*client)->credentials_hint, sizeof(*client)->credentials_hint, file.why);
         return OPTIONS_GO_ON;

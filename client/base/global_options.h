@@ -3,7 +3,6 @@
 #ifndef BATON_BASE_GLOBAL_OPTIONS_H
 #define BATON_BASE_GLOBAL_OPTIONS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/options.h"

@@ -92,7 +92,9 @@ static bool value_set(const struct usage *usage, const struct option_entry *entr
         }
         entry->text[at] = value;
         bool is_bad_path = strcmp(entry->value, "FILE") == 0 && name_has_control(value);
-        wanted = value[0] == 0 ? "a value that isn't empty" : is_bad_path ? "a path without control characters" : nullptr;
+        wanted = value[0] == 0 ? "a value that isn't empty"
+                 : is_bad_path ? "a path without control characters"
+                               : nullptr;
     } else if (entry->duration_ms != nullptr) {
         wanted = duration_parse(value, entry->duration_ms) ? nullptr : "a duration such as " DURATION_FORMS;
     } else if (entry->number != nullptr) {
@@ -128,7 +130,7 @@ static const struct option_entry *entry_find(struct parser *parser, const char *
     for (int i = 0; i < parser->count; i++) {
         const struct option_entry *entry = parser->entries[i];
         if (name == nullptr ? entry->letter == letter
-                         : strlen(entry->name) == len && memcmp(entry->name, name, len) == 0) {
+                            : strlen(entry->name) == len && memcmp(entry->name, name, len) == 0) {
             parser->is_given[i] = true;
             return entry;
         }

@@ -21,7 +21,6 @@
 #ifndef BATON_BASE_OPTIONS_H
 #define BATON_BASE_OPTIONS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct common; /* global_options.h */

@@ -1,7 +1,6 @@
 #include "base/options_hint.h"
 
 #include <fnmatch.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 

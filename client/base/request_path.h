@@ -2,7 +2,6 @@
 #ifndef BATON_BASE_REQUEST_PATH_H
 #define BATON_BASE_REQUEST_PATH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "baton.h"

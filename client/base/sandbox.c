@@ -72,7 +72,8 @@ const char *sandbox_blocked_program(char *const *words)
     static const char *const shells[] = {"sh", "ash", "bash", "dash", "ksh", "zsh", nullptr};
     for (; words != nullptr && words[0] != nullptr; words++) {
         size_t len = strlen(words[0]);
-        if (find_name(shells, words[0], len) != nullptr && words[1] != nullptr && words[1][0] == '-' && words[2] != nullptr) {
+        if (find_name(shells, words[0], len) != nullptr && words[1] != nullptr && words[1][0] == '-' &&
+            words[2] != nullptr) {
             return find_in_line(words[2]);
         }
         if (!precedes_program(words[0], len)) {

@@ -3,8 +3,6 @@
 #ifndef BATON_BASE_SANDBOX_H
 #define BATON_BASE_SANDBOX_H
 
-#include <stdbool.h>
-
 /* Whether this process runs in a systemd unit with NoNewPrivileges, which many other settings imply. Does not
  * allocate. */
 bool sandbox_is_active(void);

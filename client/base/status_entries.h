@@ -4,7 +4,6 @@
 #define BATON_BASE_STATUS_ENTRIES_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* Adds an entry of the kind "cluster". It is about `node`, or about the whole cluster if `node` is "". */
 void status_entries_add_cluster(json_t *entries, const char *node, const char *code, const char *text);

@@ -2,7 +2,6 @@
 #ifndef BATON_BASE_WORDS_H
 #define BATON_BASE_WORDS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The list owns its strings, and is NULL-terminated unless it is empty. A zeroed struct is the empty list. */

@@ -44,8 +44,8 @@ struct listener {
     void *context;
 };
 
-static void __attribute__((format(printf, 3, 4)))
-tell(const struct listener *listener, const char *code, const char *format, ...)
+static void __attribute__((format(printf, 3, 4))) tell(const struct listener *listener, const char *code,
+                                                       const char *format, ...)
 {
     char line[sizeof "schedule : " + BATON_NAME_MAX + TEXT_BYTES];
     int len = snprintf(line, sizeof line, "schedule %.*s: ", BATON_NAME_MAX, listener->schedule);

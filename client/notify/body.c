@@ -16,7 +16,7 @@ static const struct {
     [BODY_TEAMS] = {"teams", 12000},             /* Teams allows 28 KB, and encoding may double the text */
     [BODY_GOOGLE_CHAT] = {"google-chat", 15000}, /* the limit is 32,000 bytes; encoding may double the text */
     [BODY_TEXT] = {"text", 4000},                /* ntfy allows 4,096 bytes */
-    [BODY_WORKFLOW] = {nullptr, 12000},             /* the larger of the limits of Teams and Slack */
+    [BODY_WORKFLOW] = {nullptr, 12000},          /* the larger of the limits of Teams and Slack */
 };
 
 /* The services that need another format than Slack's, by the domain and path of their webhook URLs. Office 365

@@ -4,7 +4,6 @@
 #define BATON_NOTIFY_BODY_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 enum body_format {
     BODY_MAIL, /* the standard input of --command; can't be chosen with --format */

@@ -85,8 +85,8 @@ static json_t *job_details(const json_t *job, const struct subject *subject)
     json_t *exit_code = json_object_get(run, "exit_code");
     return json_pack("{s:s*, s:s*, s:s*, s:s*, s:O*, s:s*, s:s*, s:s*, s:s*}", "reason", reason, "text",
                      text_of(cause, "text"), "firing", text_of(run, "occurrence"), "host", host, "exit_code",
-                     json_is_integer(exit_code) ? exit_code : nullptr, "output", output_of(run), "round", round, "source",
-                     text_of(job, "source"), "description", text_of(job, "description"));
+                     json_is_integer(exit_code) ? exit_code : nullptr, "output", output_of(run), "round", round,
+                     "source", text_of(job, "source"), "description", text_of(job, "description"));
 }
 
 /* Returns the malloc'd name of the job's culprit: the host that a rolling job's problem is about. Returns NULL if there

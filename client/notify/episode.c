@@ -80,7 +80,8 @@ static bool has_failed_often_enough(const struct subject *subject, const struct 
 static bool is_halted_by_another_host(const struct episode *episode, const struct episode_input *input)
 {
     const char *culprit = input->subject->culprit;
-    return input->has_new_halt && culprit != nullptr && episode->culprit != nullptr && strcmp(culprit, episode->culprit) != 0;
+    return input->has_new_halt && culprit != nullptr && episode->culprit != nullptr &&
+           strcmp(culprit, episode->culprit) != 0;
 }
 
 static void episode_observe_broken(struct episode *episode, const struct rules *rules,

@@ -72,7 +72,11 @@ static void write_harmless(FILE *out, const char *raw, bool is_slack, const char
             (void)fputs(wrap, out);
             begin = ftell(out);
         }
-        const char *entity = !is_slack ? nullptr : *at == '&' ? "&amp;" : *at == '<' ? "&lt;" : *at == '>' ? "&gt;" : nullptr;
+        const char *entity = !is_slack    ? nullptr
+                             : *at == '&' ? "&amp;"
+                             : *at == '<' ? "&lt;"
+                             : *at == '>' ? "&gt;"
+                                          : nullptr;
         (void)(entity != nullptr ? fputs(entity, out) : fputc(*at, out));
         if (begins_markup(text, at)) {
             (void)fputs(command != nullptr && at > command ? "''" : ZERO_WIDTH_SPACE, out);
@@ -496,7 +500,8 @@ static struct digest digest_of_causes(const struct digest *digest, const struct 
     }
     for (const struct change *change = digest->changes; change < digest->changes + digest->count; change++) {
         const struct subject *subject = observation_find(observation, change->key);
-        const json_t *root = subject != nullptr && subject->root != nullptr ? json_object_get(broken, subject->root) : nullptr;
+        const json_t *root =
+            subject != nullptr && subject->root != nullptr ? json_object_get(broken, subject->root) : nullptr;
         if (root == nullptr || json_integer_value(root) != change->kind) {
             causes.changes[causes.count++] = *change;
         }

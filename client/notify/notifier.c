@@ -202,8 +202,8 @@ static struct message outage_message(const struct notifier *notifier, struct rec
  * has waited for REPORT_UNDELIVERED_MS. Only then is the heartbeat URL (a dead man's switch) requested. */
 static bool notifier_can_alert(const struct notifier *notifier, uint64_t now_ms)
 {
-    int64_t undelivered_ms =
-        notifier->term.lock != nullptr ? notifier_report(notifier).undelivered_ms : notifier->term.report.undelivered_ms;
+    int64_t undelivered_ms = notifier->term.lock != nullptr ? notifier_report(notifier).undelivered_ms
+                                                            : notifier->term.report.undelivered_ms;
     return notifier->worked_ms != 0 && now_ms - notifier->worked_ms < REPORT_VALID_MS &&
            undelivered_ms < REPORT_UNDELIVERED_MS;
 }

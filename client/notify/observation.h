@@ -11,7 +11,6 @@
 #define BATON_NOTIFY_OBSERVATION_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 

@@ -23,13 +23,9 @@ static bool is_among(const char *code, const char *const *codes)
  * node's name. That key must stay the same, or else the problem would be reported again. */
 static bool key_lacks_node(const char *code)
 {
-    static const char *const codes[] = {"member_rolled_back",
-                                        "member_clock",
-                                        "member_timezone",
-                                        "leader_disk",
-                                        "clock_disagreement",
-                                        "timezone_missing",
-                                        nullptr};
+    static const char *const codes[] = {
+        "member_rolled_back", "member_clock", "member_timezone", "leader_disk", "clock_disagreement",
+        "timezone_missing",   nullptr};
     return is_among(code, codes);
 }
 
@@ -113,7 +109,8 @@ static void problem_add_subject(struct observation *observation, const json_t *p
                               .shows_problem = true};
     observation_add(observation, (enum subject_kind)key[0], key + 1, subject,
                     json_pack("{s:s, s:s, s:s*}", "reason", result_string(problem, "code"), "text",
-                              result_string(problem, "text"), "host", is_job ? nullptr : result_string(problem, "name")));
+                              result_string(problem, "text"), "host",
+                              is_job ? nullptr : result_string(problem, "name")));
 }
 
 /* Marks the subject as broken, unless the problem is acknowledged. A subject with several problems counts as

@@ -214,8 +214,8 @@ static bool read_history(struct reader *reader, const struct collection *collect
         clock_format((uint64_t)reader_watermark_ms(reader, collection), since);
         bool has_detail = collection == &jobs && reader->needs_series;
         char *query = request_query(list_path(collection, has_detail ? "100" : "1000"), "changed_since", since);
-        json_t *changed =
-            reader_list(reader, collection, request_query(query, "detail", has_detail ? "true" : nullptr), SELECT_CHANGED);
+        json_t *changed = reader_list(reader, collection, request_query(query, "detail", has_detail ? "true" : nullptr),
+                                      SELECT_CHANGED);
         if (changed == nullptr) {
             return false;
         }
@@ -258,7 +258,8 @@ static bool read_culprits(struct reader *reader)
     observation_sort(reader->observation);
     for (size_t i = 0; is_read && i < reader->record->count; i++) {
         const struct episode *episode = &reader->record->episodes[i];
-        struct subject *job = episode->culprit != nullptr ? observation_find(reader->observation, episode->key) : nullptr;
+        struct subject *job =
+            episode->culprit != nullptr ? observation_find(reader->observation, episode->key) : nullptr;
         if (job == nullptr || job->state != STATE_CLEAR) {
             continue;
         }
@@ -292,7 +293,7 @@ static bool read_host_faults(struct reader *reader)
         json_t *host = reader_get(reader, request_path("/hosts/", name, ""));
         is_read = host != nullptr || request_is_not_found(&reader->result);
         if (host != nullptr && (!result_has_string(host, "state", "up") || result_string(host, "phase")[0] != 0 ||
-                             json_is_true(json_object_get(host, "drained")))) {
+                                json_is_true(json_object_get(host, "drained")))) {
             observation_add_undecided(reader->observation, key);
         }
         reader->rows += ROWS_PER_REQUEST;

@@ -4,7 +4,6 @@
 #ifndef BATON_NOTIFY_REPORT_H
 #define BATON_NOTIFY_REPORT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum {

@@ -14,7 +14,8 @@ static enum baton_status term_call(const struct term *term, json_t *body, json_t
                                    struct baton_result *result)
 {
     char *path = request_path("/notifiers/", term->name, "");
-    struct baton_call call = {.method = body != nullptr ? "PUT" : "GET", .path = path, .body = body, .may_repeat = true};
+    struct baton_call call = {
+        .method = body != nullptr ? "PUT" : "GET", .path = path, .body = body, .may_repeat = true};
     enum baton_status status = baton_call(term->client, &call, response, result);
     json_decref(body);
     free(path);
@@ -88,7 +89,8 @@ enum baton_status term_store(struct term *term, const struct report *report, str
     term->attempted = text;
     json_int_t token = (json_int_t)baton_lock_token(term->lock);
     if (!text_is_same(text, term->stored) &&
-        term_call(term, allocated(json_pack("{s:I, s:s}", "token", token, "state", text)), nullptr, result) != BATON_OK) {
+        term_call(term, allocated(json_pack("{s:I, s:s}", "token", token, "state", text)), nullptr, result) !=
+            BATON_OK) {
         return result->status;
     }
     free(term->stored);

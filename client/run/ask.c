@@ -44,7 +44,7 @@ void ask_open(struct ask *ask, struct run *run)
     *ask = (struct ask){
         .request = {.schedule = options->schedule,
                     .estimated_duration_ms = options->spec.estimate_ms,
-                    .occurrence = name != nullptr                 ? name
+                    .occurrence = name != nullptr              ? name
                                   : run->naming.awaits_trigger ? BATON_FIRING
                                                                : options->occurrence,
                     .idempotency_key = options->key,

@@ -471,7 +471,7 @@ static enum firing_event resume(struct attempt *attempt)
         attempt_begin_step(attempt, "the reboot");
         attempt_fail(attempt, "the turn can't go on: %s",
                      run->options.spec.reboot_if == nullptr ? "the job was removed, or no longer has reboot_if"
-                                                         : refusal.text);
+                                                            : refusal.text);
         return conclude(attempt);
     }
     if (!run_read_environment_file(run)) {

@@ -228,7 +228,7 @@ struct check *check_start(const struct check_options *options, struct decline *d
     if (check == nullptr || !check_open(check, options, why, sizeof why)) {
         *decline = decline_unstarted(options->skip_if != nullptr   ? STEP_SKIP_IF
                                      : options->only_if != nullptr ? STEP_ONLY_IF
-                                                                : STEP_STAGE,
+                                                                   : STEP_STAGE,
                                      why);
     } else if (start_next(check, STEP_SKIP_IF)) {
         return check;

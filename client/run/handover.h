@@ -16,7 +16,6 @@
 #define BATON_RUN_HANDOVER_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -3,8 +3,6 @@
 #ifndef BATON_RUN_KUBERNETES_JOB_H
 #define BATON_RUN_KUBERNETES_JOB_H
 
-#include <stdbool.h>
-
 #include "run/options.h"
 
 /* Sets the occurrence of a scheduled Job, or drops all options about firings for a manual one. Does nothing without

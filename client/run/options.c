@@ -108,8 +108,8 @@ static struct spec_reader reader_of(struct run_options *options)
                                 .arena = &options->arena,
                                 .shell = shell_path(),
                                 .prefix = prefix,
-                                .adds_prefix_once =
-                                    outer != nullptr && prefix != nullptr && strncmp(outer, prefix, strlen(prefix)) == 0,
+                                .adds_prefix_once = outer != nullptr && prefix != nullptr &&
+                                                    strncmp(outer, prefix, strlen(prefix)) == 0,
                                 .label = "schedule"};
 }
 

@@ -5,7 +5,6 @@
 #ifndef BATON_RUN_OPTIONS_H
 #define BATON_RUN_OPTIONS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/clock.h"
@@ -53,10 +52,7 @@ struct run_options {
     bool is_agents; /* the agent started this process, and `progress_fd` is the channel of handover.h */
 };
 
-#define RUN_OPTIONS_UNSET                                                                                              \
-    {                                                                                                                  \
-        .input_fd = OPTION_ABSENT, .skip_exit_code = OPTION_ABSENT, .progress_fd = OPTION_ABSENT                       \
-    }
+#define RUN_OPTIONS_UNSET {.input_fd = OPTION_ABSENT, .skip_exit_code = OPTION_ABSENT, .progress_fd = OPTION_ABSENT}
 
 /* `run_options_settle` reads the job keys, checks the combination of options, and fills in the derived fields.
  * Afterwards `spec.attempts` is 0 if --attempts wasn't given. `run_options_name_lock` then turns `schedule` into the

@@ -137,8 +137,8 @@ static const json_t *find_own_failure(const struct run *run, const json_t *runs)
         }
         if (result_has_string(entry, "outcome", "succeeded") || result_has_string(entry, "late_outcome", "succeeded")) {
             own = nullptr;
-        } else if (is_own &&
-                   (!result_has_string(entry, "outcome", "abandoned") || json_object_get(entry, "exit_code") != nullptr)) {
+        } else if (is_own && (!result_has_string(entry, "outcome", "abandoned") ||
+                              json_object_get(entry, "exit_code") != nullptr)) {
             own = entry;
         }
     }
@@ -151,7 +151,8 @@ void run_repeat_failure(struct run *run)
 {
     struct run_report *report = &run->report;
     json_t *response;
-    if (run->options.kubernetes_job == nullptr || report->exit_code != 0 || strcmp(report->code, "occurrence_done") == 0) {
+    if (run->options.kubernetes_job == nullptr || report->exit_code != 0 ||
+        strcmp(report->code, "occurrence_done") == 0) {
         return;
     }
     enum baton_status status = run_get(run, "/runs", &response);

@@ -121,9 +121,9 @@ json_t *run_status_document(const struct run *run)
     return json_pack("{s:s, s:s?, s:o, s:s, s:s?, s:o, s:s?, s:i, s:o, s:o, s:i, s:o, s:o, s:o, s:o, s:s*, s:s*}", //
                      "outcome", report->outcome, "code", result_nonempty(report->code),                            //
                      "text", report->text[0] != 0 ? run_status_text(report->text) : json_null(), "schedule",
-                     run->options.schedule, "holder", run->client != nullptr ? baton_holder(run->client) : nullptr, "token",
-                     number_unless(report->token == 0, report->token), "occurrence", run_occurrence(run), "exit_code",
-                     report->exit_code, "command_exit_code",
+                     run->options.schedule, "holder", run->client != nullptr ? baton_holder(run->client) : nullptr,
+                     "token", number_unless(report->token == 0, report->token), "occurrence", run_occurrence(run),
+                     "exit_code", report->exit_code, "command_exit_code",
                      number_unless(report->command_exit_code < 0, (uint64_t)report->command_exit_code),
                      "command_signal", number_unless(report->command_signal == 0, (uint64_t)report->command_signal),
                      "attempts", (int)report->attempts, "acquired_at", time_of(report->acquired_ms), "started_at",

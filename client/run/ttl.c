@@ -45,7 +45,8 @@ struct ttl ttl_choose(const struct run_options *options)
     if (options->spec.ttl_ms != 0) {
         return (struct ttl){.ms = options->spec.ttl_ms};
     }
-    bool may_adapt = run_options_serve_firing(options) || options->spec.is_rolling || options->kubernetes_job != nullptr;
+    bool may_adapt =
+        run_options_serve_firing(options) || options->spec.is_rolling || options->kubernetes_job != nullptr;
     return (struct ttl){.ms = default_ms(options), .may_adapt = may_adapt};
 }
 

@@ -103,13 +103,15 @@ static bool announce(struct attempt *attempt)
     const struct grant *grant = &attempt->run->grant;
     struct baton_result result;
     uint64_t ttl_ms = attempt->is_extended ? baton_lock_left_ms(grant->lock) : grant->ttl_ms;
-    return attempt_renew(attempt, json_pack("{s:s}", "phase", "verifying"), ttl_ms, nullptr, &result) != BATON_UNAVAILABLE;
+    return attempt_renew(attempt, json_pack("{s:s}", "phase", "verifying"), ttl_ms, nullptr, &result) !=
+           BATON_UNAVAILABLE;
 }
 
 void attempt_announce_boot(struct attempt *attempt)
 {
     struct baton_result result;
-    (void)attempt_renew(attempt, json_pack("{s:s}", "phase", "verifying"), attempt->run->grant.ttl_ms, nullptr, &result);
+    (void)attempt_renew(attempt, json_pack("{s:s}", "phase", "verifying"), attempt->run->grant.ttl_ms, nullptr,
+                        &result);
 }
 
 static void wait_until(struct attempt *attempt, uint64_t until_ms)

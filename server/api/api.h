@@ -12,7 +12,6 @@
 #ifndef BATON_API_API_H
 #define BATON_API_API_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -123,7 +123,7 @@ static bool check_planned_expiry(const struct api_request *request, struct api_a
         obstacle = "several attempts, because only a reported failure is retried";
     }
     return obstacle == nullptr || refuse(answer, API_INVALID_FIELD, slice_of("release"),
-                                      "The field release can't be off with %s. Leave out one of the two.", obstacle);
+                                         "The field release can't be off with %s. Leave out one of the two.", obstacle);
 }
 
 static bool complete_acquire(struct api_request *request, struct api_answer *answer)

@@ -120,14 +120,14 @@ static const struct field_row acquire_batch_item_fields[] = {
 };
 
 #define TOKEN                                                                                                          \
-    {                                                                                                                  \
-        "token", FIELD_NUMBER, .required = true, .min = 1, .max = LIMIT_NUMBER_MAX, .at = AT(command.renew.token)      \
-    }
+    {"token", FIELD_NUMBER, .required = true, .min = 1, .max = LIMIT_NUMBER_MAX, .at = AT(command.renew.token)}
 #define TTL                                                                                                            \
-    {                                                                                                                  \
-        "ttl_ms", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = AT(command.renew.ttl_ms),                     \
-                                .given_at = AT(command.renew.has_ttl)                                                  \
-    }
+    {"ttl_ms",                                                                                                         \
+     FIELD_NUMBER,                                                                                                     \
+     .min = 1,                                                                                                         \
+     .max = LIMIT_NUMBER_MAX,                                                                                          \
+     .at = AT(command.renew.ttl_ms),                                                                                   \
+     .given_at = AT(command.renew.has_ttl)}
 static const struct field_row renew_fields[] = {
     TOKEN,
     TTL,

@@ -136,8 +136,7 @@ static const struct form_field renew_fields[] = {
 enum { FIELDS_MAX = _Countof(acquire_fields) };
 
 static const struct form_route acquire_form = {acquire_fields, FIELDS_MAX, "ttl=1h&holder=db-1"};
-static const struct form_route renew_form = {renew_fields, _Countof(renew_fields),
-                                             "token=7&ttl=1h"};
+static const struct form_route renew_form = {renew_fields, _Countof(renew_fields), "token=7&ttl=1h"};
 
 /* The state of parsing one form. */
 struct form {

@@ -58,8 +58,8 @@ bool take_jobs(const struct given *given)
     item.place = (struct field_place){.field = given->row->name, .item = write_job_lines(given->value, n, &lines)};
     bool is_taken;
     if (item.place.item < n) {
-        is_taken =
-            refuse_named_field(&item, API_INVALID_FIELD, nullptr, "Each item of jobs must be a schedule id: " NAME_FORM);
+        is_taken = refuse_named_field(&item, API_INVALID_FIELD, nullptr,
+                                      "Each item of jobs must be a schedule id: " NAME_FORM);
     } else if (lines.len > LIMIT_AGENT_JOBS_BYTES) {
         is_taken = refuse_value(given, "have at most %u bytes of ids, counting one more for each: use several agents",
                                 LIMIT_AGENT_JOBS_BYTES);

@@ -15,8 +15,8 @@ bool json_text_is_valid(struct slice text)
 /* Appends the JSON escape for `c`, which must be a double quote, a backslash or a control character below 0x20. */
 static void append_escape(struct buffer *text, uint8_t c)
 {
-    static const char names[] = {
-        ['"'] = '"', ['\\'] = '\\', ['\b'] = 'b', ['\f'] = 'f', ['\n'] = 'n', ['\r'] = 'r', ['\t'] = 't'};
+    static const char names[] = {['"'] = '"',  ['\\'] = '\\', ['\b'] = 'b', ['\f'] = 'f',
+                                 ['\n'] = 'n', ['\r'] = 'r',  ['\t'] = 't'};
     if (names[c] != 0) {
         const char escape[] = {'\\', names[c]};
         buffer_append(text, escape, sizeof escape);

@@ -45,7 +45,8 @@ static void read_open(struct reading *reading, uint8_t c)
         reading->is_key = reading->is_object;
         break;
     case 1:
-        reading->is_array = c == '[' && reading->array != nullptr && slice_equal(reading->field, slice_of(reading->array));
+        reading->is_array =
+            c == '[' && reading->array != nullptr && slice_equal(reading->field, slice_of(reading->array));
         reading->item = 0;
         break;
     case 2:

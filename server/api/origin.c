@@ -64,7 +64,8 @@ void api_complete_origin(struct api_request *request, struct slice token_name)
         origin->reason = *own.reason = either(*own.reason, origin->reason);
     }
     origin->actor = either(origin->actor, slice_of("anonymous"));
-    if (own.actor != nullptr && request->route != API_TRIGGER) { /* a trigger's command may lack an actor and a reason */
+    if (own.actor != nullptr &&
+        request->route != API_TRIGGER) { /* a trigger's command may lack an actor and a reason */
         *own.actor = origin->actor;
         *own.reason = either(origin->reason, slice_of("no reason given"));
     }

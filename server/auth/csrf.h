@@ -4,7 +4,6 @@
 #ifndef BATON_AUTH_CSRF_H
 #define BATON_AUTH_CSRF_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/slice.h"

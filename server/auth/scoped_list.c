@@ -103,7 +103,7 @@ size_t scoped_list_locks(struct lock_table *table, const struct permit *permit, 
 {
     static const struct list_kind kind = {sizeof(struct grant_view), page_of_locks};
     return permit == nullptr ? lock_table_list_locks(table, query, views, rest)
-                          : page_of(&kind, table, permit, query, views, rest);
+                             : page_of(&kind, table, permit, query, views, rest);
 }
 
 size_t scoped_list_policies(struct lock_table *table, const struct permit *permit, const struct list_query *query,

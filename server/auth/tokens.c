@@ -341,7 +341,7 @@ static const char *tokens_add(struct tokens *tokens, struct slice line)
     if (wrong != nullptr) {
         free(token);
         return memchr(line.base, 0, line.len) != nullptr ? "it contains a NUL byte: save the file as UTF-8, not UTF-16"
-                                                      : wrong;
+                                                         : wrong;
     }
     tokens->list[tokens->n++] = token;
     return nullptr;
@@ -397,8 +397,8 @@ static void faults_add(struct faults *faults, struct slice line, const char *wro
 /* Returns the tokens of the valid lines, which may be none. The caller closes `faults->lines`. */
 static struct tokens *parse_lines(struct slice text, struct faults *faults)
 {
-    bool has_cr_line_endings =
-        text.len > 0 && memchr(text.base, '\n', text.len) == nullptr && memchr(text.base, '\r', text.len - 1) != nullptr;
+    bool has_cr_line_endings = text.len > 0 && memchr(text.base, '\n', text.len) == nullptr &&
+                               memchr(text.base, '\r', text.len - 1) != nullptr;
     struct tokens *tokens = calloc(1, sizeof *tokens);
     CHECK(tokens != nullptr);
     buffer_init(&tokens->file);

@@ -15,7 +15,6 @@
 #ifndef BATON_AUTH_TOKENS_H
 #define BATON_AUTH_TOKENS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #ifndef BATON_BASE_CHECKSUM_H
 #define BATON_BASE_CHECKSUM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

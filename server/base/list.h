@@ -4,7 +4,6 @@
 #ifndef BATON_BASE_LIST_H
 #define BATON_BASE_LIST_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct chain;
@@ -20,7 +19,7 @@ struct chain {
 };
 
 /* The struct of `type` in which `link` is embedded. `link` must not be NULL. */
-#define OWNER_OF(link, type, field) ((type *)(void *)((char *)(link)-offsetof(type, field)))
+#define OWNER_OF(link, type, field) ((type *)(void *)((char *)(link) - offsetof(type, field)))
 
 void chain_append(struct chain *chain, struct chain_link *link); /* `link` must be in no chain */
 /* Inserts `link` into a sorted chain, searching from the end. Equal links keep their order of arrival. */

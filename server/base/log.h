@@ -7,7 +7,6 @@
 #ifndef BATON_BASE_LOG_H
 #define BATON_BASE_LOG_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -69,7 +68,7 @@ void log_render_time(int64_t wall_ms, char text[25]);
     do {                                                                                                               \
         if (log_would_write((log_), (level_))) {                                                                       \
             const struct log_field log_fields_[] = {__VA_ARGS__};                                                      \
-            log_write((log_), (level_), slice_of(message_), log_fields_, _Countof(log_fields_));  \
+            log_write((log_), (level_), slice_of(message_), log_fields_, _Countof(log_fields_));                       \
         }                                                                                                              \
     } while (0)
 #define log_error(log_, message_, ...)   LOG_AT(log_, LOG_LEVEL_ERROR, message_, __VA_ARGS__)

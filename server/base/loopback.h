@@ -3,8 +3,6 @@
 #ifndef BATON_BASE_LOOPBACK_H
 #define BATON_BASE_LOOPBACK_H
 
-#include <stdbool.h>
-
 #include "base/error.h"
 
 /* True for localhost, *.localhost, 127.0.0.0/8 and ::1. False for "", which listens on all addresses. */

@@ -2,8 +2,6 @@
 #ifndef BATON_BASE_NAMES_H
 #define BATON_BASE_NAMES_H
 
-#include <stdbool.h>
-
 #include "base/slice.h"
 
 /* A-Z, a-z or 0-9, in any locale. */

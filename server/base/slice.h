@@ -4,7 +4,6 @@
 #define BATON_BASE_SLICE_H
 
 #include <endian.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <string.h>

@@ -3,8 +3,6 @@
 #ifndef BATON_BASE_TEXT_H
 #define BATON_BASE_TEXT_H
 
-#include <stdbool.h>
-
 #include "base/slice.h"
 
 #define TEXT_BOM "\xef\xbb\xbf"

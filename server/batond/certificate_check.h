@@ -6,8 +6,6 @@
 #ifndef BATON_BATOND_CERTIFICATE_CHECK_H
 #define BATON_BATOND_CERTIFICATE_CHECK_H
 
-#include <stdbool.h>
-
 #include "base/error.h"
 #include "base/slice.h"
 

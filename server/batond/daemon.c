@@ -254,7 +254,8 @@ static void node_close_next(void *arg)
     struct node *node = arg;
     if (node->replica != nullptr) {
         replica_close(node->replica, STOP_REPLICA_MS, replica_closed, node);
-    } else if (node->http != nullptr && http_is_busy(node->http) && loop_mono_ms(&node->loop) < node->answers_until_ms) {
+    } else if (node->http != nullptr && http_is_busy(node->http) &&
+               loop_mono_ms(&node->loop) < node->answers_until_ms) {
         loop_timer_start(&node->loop, node->poll_timer, STOP_POLL_MS);
     } else if (node->http != nullptr) {
         http_close(node->http, http_closed, node);

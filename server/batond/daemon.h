@@ -5,7 +5,6 @@
 #ifndef BATON_BATOND_DAEMON_H
 #define BATON_BATOND_DAEMON_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

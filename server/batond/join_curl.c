@@ -199,7 +199,7 @@ int node_join(struct node *node)
     CHECK(node->spec.n_members == 1 && curl_global_init(CURL_GLOBAL_DEFAULT) == CURLE_OK);
     const char *secret = node->options->join_token_file;
     struct credentials credentials = {.authority = node->options->join_ca != nullptr ? node->options->join_ca
-                                                                                  : node->options->tls_ca};
+                                                                                     : node->options->tls_ca};
     /* The files are read first, so that an unusable one leaves no identity in the data directory. */
     enum error failed = secret == nullptr ? ERROR_NONE : credentials_read(secret, &credentials, &error);
     if (failed == ERROR_NONE && credentials.authority != nullptr) {

@@ -8,8 +8,6 @@
 #ifndef BATON_BATOND_RELOAD_H
 #define BATON_BATOND_RELOAD_H
 
-#include <stdbool.h>
-
 struct node;
 struct reload;
 

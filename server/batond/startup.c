@@ -415,7 +415,7 @@ static void log_start(struct node *node)
              LOG_TEXT("advertise_http", node->endpoints.advertise_http.text),
              LOG_TEXT("data_dir", node->options->data_dir), LOG_TEXT("disk_io", figures.log_mode),
              LOG_SLICE("cluster", buffer_slice(&spec)),
-             LOG_TEXT("peers", node->network_tls != nullptr            ? "tls"
+             LOG_TEXT("peers", node->network_tls != nullptr         ? "tls"
                                : node->options->cluster_key_len > 0 ? "keyed"
                                                                     : "unprotected"),
              LOG_U64("tokens", node->tokens == nullptr ? 0 : node->tokens->n));

@@ -154,7 +154,8 @@ static const struct layout parent_facts_layout = {
 static bool endless_acquire_is_valid(const struct acquire_command *acquire)
 {
     return !acquire->has_ttl && !acquire->has_estimate && !slice_is_present(acquire->occurrence) &&
-           !acquire->wants_firing && !acquire->is_provisional && !acquire->is_standby && acquire->declaration == nullptr;
+           !acquire->wants_firing && !acquire->is_provisional && !acquire->is_standby &&
+           acquire->declaration == nullptr;
 }
 
 static bool decline_is_valid(const struct acquire_command *acquire)

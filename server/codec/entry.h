@@ -48,8 +48,8 @@ bool entry_commands_add(struct entry_commands *commands, const struct command *c
 /* An upper bound for the size of an entry without commands. */
 size_t entry_overhead(void);
 
-/* Appends the entry to `bytes`, padded to a multiple of 8 as libraft requires. CHECKs that each command is valid and fits.
- * The encoded feature version is entry->rules_version, or what a command needs if that is higher. */
+/* Appends the entry to `bytes`, padded to a multiple of 8 as libraft requires. CHECKs that each command is valid and
+ * fits. The encoded feature version is entry->rules_version, or what a command needs if that is higher. */
 void entry_encode(const struct entry *entry, struct buffer *bytes);
 /* Like entry_encode, but takes the already encoded `commands` instead of entry->commands. */
 void entry_encode_with(const struct entry *entry, const struct entry_commands *commands, struct buffer *bytes);

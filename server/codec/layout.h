@@ -17,8 +17,6 @@
 #ifndef BATON_CODEC_LAYOUT_H
 #define BATON_CODEC_LAYOUT_H
 
-#include <stdalign.h>
-
 #include "codec/wire.h"
 
 /* The position of a member in a struct. A size of 0 means that there is no such member. */

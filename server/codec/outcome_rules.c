@@ -85,7 +85,8 @@ static bool result_is_valid(const struct outcome *result)
     if (result->repeated || result->has_policy || result->has_group || result->has_freeze || result->has_member ||
         result->has_ack || result->n_runs > 0 || result->n_holders > 1 || result->n_results > 0 ||
         result->remaining_ms != 0 || !notes_are_empty(result) || result->timetable != nullptr ||
-        result->is_timetable_gone || result->firing != nullptr || result->n_affected != 0 || result->cover != COVER_NONE) {
+        result->is_timetable_gone || result->firing != nullptr || result->n_affected != 0 ||
+        result->cover != COVER_NONE) {
         return false;
     }
     return head_is_valid(result) && terms_are_valid(result) && holders_are_valid(result, nullptr) &&

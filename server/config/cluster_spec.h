@@ -6,7 +6,6 @@
 #ifndef BATON_CONFIG_CLUSTER_SPEC_H
 #define BATON_CONFIG_CLUSTER_SPEC_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

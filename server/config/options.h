@@ -7,7 +7,6 @@
 #ifndef BATON_CONFIG_OPTIONS_H
 #define BATON_CONFIG_OPTIONS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

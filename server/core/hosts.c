@@ -46,8 +46,8 @@ static bool hosts_next(const struct lock_table *table, struct host_cursor *at, s
     if (at->agent == nullptr && at->drain == nullptr) {
         return false;
     }
-    view->is_drained =
-        at->agent == nullptr || (at->drain != nullptr && slice_compare(at->drain->image.host, at->agent->image.host) <= 0);
+    view->is_drained = at->agent == nullptr ||
+                       (at->drain != nullptr && slice_compare(at->drain->image.host, at->agent->image.host) <= 0);
     view->name = view->is_drained ? at->drain->image.host : at->agent->image.host;
     view->drain = view->is_drained ? drain_view_of(table, at->drain) : (struct freeze_view){0};
     if (view->is_drained) {
@@ -57,7 +57,8 @@ static bool hosts_next(const struct lock_table *table, struct host_cursor *at, s
     view->phase = reboot != nullptr ? reboot->entry->phase : PHASE_NONE;
     view->phase_wall_ms = reboot != nullptr ? reboot->entry->phase_wall_ms : 0;
     view->n_agents = 0;
-    for (; at->agent != nullptr && slice_equal(at->agent->image.host, view->name); at->agent = agents_next(&at->agents)) {
+    for (; at->agent != nullptr && slice_equal(at->agent->image.host, view->name);
+         at->agent = agents_next(&at->agents)) {
         CHECK(view->n_agents < LIMIT_HOST_AGENTS);
         view->agents[view->n_agents++] = (struct agent_view){.image = &at->agent->image, .jobs = at->agent->list};
     }

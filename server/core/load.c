@@ -231,7 +231,8 @@ static bool occurrence_is_sound(const struct schedule_image *image, const struct
         return false;
     }
     const struct run_image *newest = schedule_image_find_run(image, occurrence->run_token);
-    bool given_back = newest == nullptr || (has_firings(numbers) ? !run_counts(newest) : newest->outcome == RUN_ABANDONED);
+    bool given_back =
+        newest == nullptr || (has_firings(numbers) ? !run_counts(newest) : newest->outcome == RUN_ABANDONED);
     return occurrence->attempts > 0 || (given_back && !occurrence->succeeded);
 }
 

@@ -15,7 +15,6 @@
 #ifndef BATON_CORE_LOCK_TABLE_H
 #define BATON_CORE_LOCK_TABLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

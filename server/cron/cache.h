@@ -4,7 +4,6 @@
 #ifndef BATON_CRON_CACHE_H
 #define BATON_CRON_CACHE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #ifndef BATON_CRON_DEFINITION_H
 #define BATON_CRON_DEFINITION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/check.h"

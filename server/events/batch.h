@@ -5,7 +5,6 @@
 #ifndef BATON_EVENTS_BATCH_H
 #define BATON_EVENTS_BATCH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

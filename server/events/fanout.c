@@ -14,7 +14,7 @@ enum {
     REST_MAX_MS = 100,
 };
 static_assert(LIMIT_STREAM_BYTES / 2 + 2 * LIMIT_EVENT_PORTION_BYTES <= LIMIT_STREAM_BYTES,
-               "one that has room for a portion isn't cut by it");
+              "one that has room for a portion isn't cut by it");
 
 static bool subscriber_has_room(const struct subscriber *subscriber)
 {
@@ -88,7 +88,8 @@ static void tell_reset(struct subscribers *subscribers)
         subscriber_remove(subscriber);
         subscriber_insert(subscriber, true);
     }
-    for (subscriber = TAILQ_FIRST(&subscribers->live); subscriber != nullptr; subscriber = TAILQ_NEXT(subscriber, entry)) {
+    for (subscriber = TAILQ_FIRST(&subscribers->live); subscriber != nullptr;
+         subscriber = TAILQ_NEXT(subscriber, entry)) {
         subscriber->place = subscribers->told;
         subscriber_write_reset(subscriber);
     }

@@ -7,7 +7,6 @@
 #ifndef BATON_EVENTS_RING_H
 #define BATON_EVENTS_RING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -14,7 +14,6 @@
 #ifndef BATON_EVENTS_SUBSCRIBERS_H
 #define BATON_EVENTS_SUBSCRIBERS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -18,7 +18,6 @@
 #ifndef BATON_EVENTS_SUBSCRIBERS_PRIVATE_H
 #define BATON_EVENTS_SUBSCRIBERS_PRIVATE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/queue.h>

@@ -35,7 +35,6 @@
 #define BATON_HTTP_CONNECTION_H
 
 #include <microhttpd.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/queue.h>
 

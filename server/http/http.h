@@ -11,7 +11,6 @@
 #ifndef BATON_HTTP_HTTP_H
 #define BATON_HTTP_HTTP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <uv.h>

@@ -43,7 +43,8 @@ void exchange_hold_or_park(struct exchange *exchange)
 void server_end_holds(struct http_server *server, uint64_t now_ms)
 {
     struct connection *connection;
-    while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_HELD])) != nullptr && connection->deadline_ms <= now_ms) {
+    while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_HELD])) != nullptr &&
+           connection->deadline_ms <= now_ms) {
         connection_move(connection, CONNECTION_BUSY); /* MHD's next call of the handler suspends it */
     }
 }

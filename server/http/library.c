@@ -180,11 +180,11 @@ struct MHD_Daemon *library_start(struct http_server *server)
         certificate_fill_options(tls);
         flags |= MHD_USE_TLS;
     }
-    return MHD_start_daemon(flags, 0, nullptr, nullptr, exchange_handle, server, MHD_OPTION_EXTERNAL_LOGGER, server_log_mhd,
-                            server, MHD_OPTION_URI_LOG_CALLBACK, exchange_open, server, MHD_OPTION_NOTIFY_COMPLETED,
-                            exchange_completed, server, MHD_OPTION_NOTIFY_CONNECTION, server_notify_connection, server,
-                            MHD_OPTION_CONNECTION_LIMIT, (unsigned)server->options.connections,
-                            MHD_OPTION_CONNECTION_MEMORY_LIMIT, pool_bytes, MHD_OPTION_CONNECTION_TIMEOUT,
-                            server_idle_s(server), MHD_OPTION_STRICT_FOR_CLIENT, 1, MHD_OPTION_UNESCAPE_CALLBACK,
-                            server_unescape, nullptr, MHD_OPTION_ARRAY, tls, MHD_OPTION_END);
+    return MHD_start_daemon(
+        flags, 0, nullptr, nullptr, exchange_handle, server, MHD_OPTION_EXTERNAL_LOGGER, server_log_mhd, server,
+        MHD_OPTION_URI_LOG_CALLBACK, exchange_open, server, MHD_OPTION_NOTIFY_COMPLETED, exchange_completed, server,
+        MHD_OPTION_NOTIFY_CONNECTION, server_notify_connection, server, MHD_OPTION_CONNECTION_LIMIT,
+        (unsigned)server->options.connections, MHD_OPTION_CONNECTION_MEMORY_LIMIT, pool_bytes,
+        MHD_OPTION_CONNECTION_TIMEOUT, server_idle_s(server), MHD_OPTION_STRICT_FOR_CLIENT, 1,
+        MHD_OPTION_UNESCAPE_CALLBACK, server_unescape, nullptr, MHD_OPTION_ARRAY, tls, MHD_OPTION_END);
 }

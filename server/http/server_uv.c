@@ -105,7 +105,8 @@ static void server_schedule(struct http_server *server)
 static bool server_wants_another_round(const struct http_server *server)
 {
     MHD_UNSIGNED_LONG_LONG left_ms;
-    if (server->n_queued[CONNECTION_GREETING] + server->n_queued[CONNECTION_DEFERRED] > 0 && server->closed == nullptr) {
+    if (server->n_queued[CONNECTION_GREETING] + server->n_queued[CONNECTION_DEFERRED] > 0 &&
+        server->closed == nullptr) {
         return false;
     }
     return server->wanted ||
@@ -199,7 +200,8 @@ enum error http_open(const struct http_options *options, struct http_server **se
     TAILQ_INIT(&opened->handshakes);
     TAILQ_INIT(&opened->drains);
     TAILQ_INIT(&opened->calls);
-    enum error error = options->tls == nullptr ? ERROR_NONE : certificate_read(options->tls, &opened->certificate, text);
+    enum error error =
+        options->tls == nullptr ? ERROR_NONE : certificate_read(options->tls, &opened->certificate, text);
     if (error != ERROR_NONE) {
         goto free_server;
     }

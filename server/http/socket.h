@@ -2,7 +2,6 @@
 #ifndef BATON_HTTP_SOCKET_H
 #define BATON_HTTP_SOCKET_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

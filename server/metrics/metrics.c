@@ -406,7 +406,8 @@ static void put_locks(struct buffer *text, const struct metrics *metrics)
                 "Locks force-released through this node, whose jobs may still have been running.");
     exposition_family(text, "baton_last_backup_timestamp_seconds", "gauge",
                       "Unix time when a backup was last read from this node; 0 if none since startup.");
-    exposition_seconds(text, "baton_last_backup_timestamp_seconds", nullptr, (uint64_t)metrics->backup_wall_ms * 1000000u);
+    exposition_seconds(text, "baton_last_backup_timestamp_seconds", nullptr,
+                       (uint64_t)metrics->backup_wall_ms * 1000000u);
 }
 
 static void put_labelled(struct buffer *text, const char *name, const char *label, const char *value, uint64_t number)

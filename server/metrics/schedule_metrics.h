@@ -7,7 +7,6 @@
 #ifndef BATON_METRICS_SCHEDULE_METRICS_H
 #define BATON_METRICS_SCHEDULE_METRICS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

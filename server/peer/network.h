@@ -7,7 +7,6 @@
 #ifndef BATON_PEER_NETWORK_H
 #define BATON_PEER_NETWORK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

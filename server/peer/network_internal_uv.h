@@ -7,7 +7,6 @@
 #define BATON_PEER_NETWORK_INTERNAL_UV_H
 
 #include <netdb.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <uv.h>

@@ -16,7 +16,6 @@
 #ifndef BATON_PEER_PEER_H
 #define BATON_PEER_PEER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

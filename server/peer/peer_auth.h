@@ -8,7 +8,6 @@
 #ifndef BATON_PEER_PEER_AUTH_H
 #define BATON_PEER_PEER_AUTH_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -73,7 +73,8 @@ void hints_learn(const struct stream *stream)
     }
     for (size_t i = 0; i < stream->hello.n_hints; i++) {
         struct peer *peer = set_find(stream->set, stream->hello.hints[i].name);
-        if (peer != nullptr && peer->inbound == nullptr) { /* with an inbound stream, this node has the address first-hand */
+        if (peer != nullptr &&
+            peer->inbound == nullptr) { /* with an inbound stream, this node has the address first-hand */
             hint_learn(peer, stream->hello.hints[i].host);
         }
     }

@@ -120,7 +120,8 @@ void hold_restrict_advice(const struct hold *hold, const struct job_status *job,
 
 void hold_describe(const struct hold *hold, const struct job_status *job, struct buffer *text)
 {
-    if (hold->freeze == nullptr || job->state == JOB_PAUSED) { /* the cause of a paused job already describes the pause */
+    if (hold->freeze == nullptr ||
+        job->state == JOB_PAUSED) { /* the cause of a paused job already describes the pause */
         return;
     }
     if (hold->freeze->is_drain) {

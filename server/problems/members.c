@@ -88,7 +88,8 @@ static bool is_about_missing_voter(const struct problem *problem, const struct r
 
 static void explain_waiting_reboot(struct problem *problem, struct node_hosts hosts)
 {
-    const struct slice waiting = hosts.table != nullptr ? lock_table_host_awaiting_majority(hosts.table) : slice_of(nullptr);
+    const struct slice waiting =
+        hosts.table != nullptr ? lock_table_host_awaiting_majority(hosts.table) : slice_of(nullptr);
     if (!slice_is_present(waiting)) {
         return;
     }
@@ -221,7 +222,8 @@ void members_add_all_health(const struct health_facts *facts, struct node_hosts 
     struct listed_reports listed = {{&own.report}, 1};
     for (size_t i = 0; i < facts->status->n_members; i++) {
         const struct replica_member_status *member = &facts->status->members[i];
-        bool is_known = member->is_self || (member->health != nullptr && report_is_current(member->health, facts->status));
+        bool is_known =
+            member->is_self || (member->health != nullptr && report_is_current(member->health, facts->status));
         bool is_listed = is_known && !node_is_rebooting(hosts, slice_of(member->name));
         buffer_printf(is_listed ? &list->listed_members : &list->missing_members, "%s\n", member->name);
         if (is_listed && !member->is_self) {

@@ -3,7 +3,6 @@
 #ifndef BATON_PROBLEMS_NODE_H
 #define BATON_PROBLEMS_NODE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "problems/problem.h"

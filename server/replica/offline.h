@@ -4,7 +4,6 @@
 #ifndef BATON_REPLICA_OFFLINE_H
 #define BATON_REPLICA_OFFLINE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

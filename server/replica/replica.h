@@ -20,7 +20,6 @@
 #ifndef BATON_REPLICA_REPLICA_H
 #define BATON_REPLICA_REPLICA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #ifndef BATON_SERVICE_REQUEST_H
 #define BATON_SERVICE_REQUEST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "api/api.h"

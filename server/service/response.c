@@ -14,8 +14,8 @@ enum {
     UNAUTHENTICATED_STATUS = 401,
 };
 static_assert(LIMIT_NAME_BYTES + LEADER_TEXT_BYTES + LIMIT_OCCURRENCE_BYTES + ANSWER_HEADERS * ANSWER_HEADER_BYTES <=
-                   LIMIT_HTTP_ANSWER_BYTES - HTTP_OWN_HEADER_BYTES,
-               "http keeps room for the longest headers");
+                  LIMIT_HTTP_ANSWER_BYTES - HTTP_OWN_HEADER_BYTES,
+              "http keeps room for the longest headers");
 
 static const char *service_leader(struct service *service)
 {

@@ -151,7 +151,7 @@ static void request_dispatch(struct request *request)
  * if the pool is smaller. That matters because this refusal comes before parsing: it would also hit health checks and
  * metrics, and baton_lock_acquire_total would not count the refused acquires. */
 static_assert(LIMIT_CONNECTIONS + LIMIT_GIVE_BACKS <= LIMIT_REQUESTS,
-               "each connection has at most one request under way, beside the grants that are being given back");
+              "each connection has at most one request under way, beside the grants that are being given back");
 
 void service_request(void *arg, struct exchange *exchange)
 {

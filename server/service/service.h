@@ -15,7 +15,6 @@
 #ifndef BATON_SERVICE_SERVICE_H
 #define BATON_SERVICE_SERVICE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/log.h"

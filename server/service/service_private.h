@@ -2,7 +2,6 @@
 #ifndef BATON_SERVICE_SERVICE_PRIVATE_H
 #define BATON_SERVICE_SERVICE_PRIVATE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

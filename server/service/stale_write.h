@@ -10,7 +10,6 @@
 #ifndef BATON_SERVICE_STALE_WRITE_H
 #define BATON_SERVICE_STALE_WRITE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "core/model/command.h"

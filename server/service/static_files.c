@@ -22,8 +22,8 @@ enum {
     PERMANENT_REDIRECT = 308,
 };
 static_assert(LIMIT_NAME_BYTES + LEADER_TEXT_BYTES + sizeof PAGE_POLICY + ANSWER_HEADERS * SHORT_HEADER_BYTES <=
-                   LIMIT_HTTP_ANSWER_BYTES - HTTP_OWN_HEADER_BYTES,
-               "http keeps room for the longest headers");
+                  LIMIT_HTTP_ANSWER_BYTES - HTTP_OWN_HEADER_BYTES,
+              "http keeps room for the longest headers");
 
 /* Redirects "/docs/" to "/docs", because the page's relative URLs resolve correctly only without the trailing slash.
  * The Location is relative too, so that the path prefix of a reverse proxy is kept. */

@@ -116,7 +116,7 @@ static void waiter_check_token(struct request *request)
         wait_count_for(&request->wait, newer);
         return;
     }
-    request->wait.denial = newer == nullptr       ? WAIT_TOKEN_REMOVED
+    request->wait.denial = newer == nullptr    ? WAIT_TOKEN_REMOVED
                            : newer->is_current ? WAIT_TOKEN_NARROWED
                                                : WAIT_TOKEN_EXPIRED;
     waiter_end(request);

@@ -6,8 +6,6 @@
 #ifndef BATON_SERVICE_WAITERS_H
 #define BATON_SERVICE_WAITERS_H
 
-#include <stdbool.h>
-
 #include "base/list.h"
 #include "core/lock_table.h"
 

@@ -240,7 +240,8 @@ void request_count_unproposed(const struct request *request, enum operation_stat
     metrics_count_operation(request->service->metrics, &parsed->command, status, nullptr);
     for (size_t i = 0; i < parsed->n_acquisitions; i++) {
         if (!slice_is_present(parsed->acquisitions[i].problem)) {
-            metrics_count_operation(request->service->metrics, &parsed->acquisitions[i].request.command, status, nullptr);
+            metrics_count_operation(request->service->metrics, &parsed->acquisitions[i].request.command, status,
+                                    nullptr);
         }
     }
 }

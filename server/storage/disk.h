@@ -6,7 +6,6 @@
 #ifndef BATON_STORAGE_DISK_H
 #define BATON_STORAGE_DISK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -50,7 +50,7 @@ enum error storage_prefix_check(const uint8_t *p, enum storage_file kind, const 
         return ERROR_VERSION;
     }
     if (owner != nullptr && (memcmp(p + PREFIX_CLUSTER, owner->cluster_id, 16) != 0 ||
-                          memcmp(p + PREFIX_INCARNATION, owner->incarnation, 16) != 0)) {
+                             memcmp(p + PREFIX_INCARNATION, owner->incarnation, 16) != 0)) {
         return ERROR_FOREIGN;
     }
     return ERROR_NONE;

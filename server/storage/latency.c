@@ -1,7 +1,5 @@
 #include "storage/latency.h"
 
-#include <stdbool.h>
-
 #include "base/loop.h"
 
 void latency_add(struct latency *latency, uint64_t now_ns, uint64_t duration_ns)

@@ -3,8 +3,6 @@
 #ifndef BATON_STORAGE_PERMISSIONS_H
 #define BATON_STORAGE_PERMISSIONS_H
 
-#include <stdbool.h>
-
 #include "base/error.h"
 
 enum permissions_need { PERMISSIONS_READ, PERMISSIONS_WRITE };

@@ -156,7 +156,8 @@ static void install_in_place(struct storage *storage)
 void storage_publish_install_try(struct storage *storage)
 {
     struct storage_publishing *publishing = &storage->publishing;
-    if (!publishing->install || publishing->running || storage->queue.first != nullptr || storage_log_in_flight(storage)) {
+    if (!publishing->install || publishing->running || storage->queue.first != nullptr ||
+        storage_log_in_flight(storage)) {
         return;
     }
     if (storage->current + 1 == storage->n_segments) {

@@ -411,7 +411,8 @@ static void space_check_start_if_due(struct storage *storage)
 
 uint64_t storage_reserve_bytes(const struct storage *storage)
 {
-    return storage->options.snapshot_reserve_bytes + (storage->snapshots == nullptr ? 0 : storage->snapshots->info.size);
+    return storage->options.snapshot_reserve_bytes +
+           (storage->snapshots == nullptr ? 0 : storage->snapshots->info.size);
 }
 
 /* Whether to warn about free space. `need` is the reserve: the space for a snapshot and a margin, and for the next
@@ -451,8 +452,8 @@ void storage_figures(struct storage *storage, struct storage_figures *figures)
                                         .segment_ready = ready,
                                         .segment_bytes = storage->options.segment_bytes,
                                         .oldest_last_index = alone ? UINT64_MAX : storage->segments[0].last_index,
-                                        .appending = storage->queue.first != nullptr || storage->held.first != nullptr ||
-                                                     storage_log_in_flight(storage),
+                                        .appending = storage->queue.first != nullptr ||
+                                                     storage->held.first != nullptr || storage_log_in_flight(storage),
                                         .writes = storage->n_writes,
                                         .write_durations = &storage->write_durations,
                                         .slow_write_ms = latency_slow_ms(&storage->latency, oldest_write_ns(storage)),

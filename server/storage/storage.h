@@ -17,7 +17,6 @@
 #ifndef BATON_STORAGE_STORAGE_H
 #define BATON_STORAGE_STORAGE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -189,7 +189,8 @@ static struct plan log_plan(const struct storage *storage)
     const struct storage_append *append = storage->queue.first;
     size_t i = storage->taken;
     struct plan plan = {.first_index = append->first_index + i};
-    for (; append != nullptr && append->first_index + i == plan.first_index + plan.count; append = append->next, i = 0) {
+    for (; append != nullptr && append->first_index + i == plan.first_index + plan.count;
+         append = append->next, i = 0) {
         for (; i < append->n_entries; i++) {
             size_t more = STORAGE_ENTRY_HEADER_BYTES + append->entries[i].data.len;
             if (storage_record_bytes(plan.payload + more) > record_limit(storage)) {

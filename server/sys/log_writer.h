@@ -7,7 +7,6 @@
 #ifndef BATON_SYS_LOG_WRITER_H
 #define BATON_SYS_LOG_WRITER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/log.h"

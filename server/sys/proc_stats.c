@@ -3,7 +3,6 @@
 #include "sys/proc_stats.h"
 
 #include <dirent.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -3,7 +3,6 @@
 #ifndef BATON_SYS_PROC_STATS_H
 #define BATON_SYS_PROC_STATS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct process_figures {

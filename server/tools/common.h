@@ -3,7 +3,6 @@
 #ifndef BATON_TOOLS_COMMON_H
 #define BATON_TOOLS_COMMON_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef BATON_TOOLS_PRINTER_H
 #define BATON_TOOLS_PRINTER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "api/json.h"

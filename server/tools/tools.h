@@ -7,8 +7,6 @@
 #ifndef BATON_TOOLS_TOOLS_H
 #define BATON_TOOLS_TOOLS_H
 
-#include <stdbool.h>
-
 /* Whether `word` is the name of a subcommand. */
 bool tool_is_named(const char *word);
 /* Runs the subcommand that `argv[1]` names, and returns the exit code. The subcommand prints its own errors. */

@@ -43,7 +43,7 @@ void client_send(struct client *client)
         return;
     }
     ssize_t n = client->tls != nullptr ? gnutls_record_send(client->tls, out->base, out->len)
-                                    : send(client->fd, out->base, out->len, MSG_NOSIGNAL);
+                                       : send(client->fd, out->base, out->len, MSG_NOSIGNAL);
     if (n != (ssize_t)out->len) {
         err(1, "%s can't send", client->name);
     }
@@ -54,7 +54,7 @@ void client_receive(struct client *client)
 {
     char bytes[READ_BYTES + 1];
     ssize_t n = client->tls != nullptr ? gnutls_record_recv(client->tls, bytes, READ_BYTES)
-                                    : recv(client->fd, bytes, READ_BYTES, 0);
+                                       : recv(client->fd, bytes, READ_BYTES, 0);
     if (n <= 0) {
         errx(1, "%s lost its connection", client->name);
     }

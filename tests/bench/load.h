@@ -6,7 +6,6 @@
 #define BATON_TESTS_BENCH_LOAD_H
 
 #include <gnutls/gnutls.h>
-#include <stdbool.h>
 
 #include "base/slice.h"
 

@@ -28,7 +28,7 @@ static const char *whole_body(const struct client *client)
     const char *length = strstr(text, stated);
     const char *last_chunk = length == nullptr ? strstr(body, "\r\n0\r\n") : nullptr;
     bool is_whole = length != nullptr ? strlen(body) >= strtoul(length + sizeof stated - 1, nullptr, 10)
-                                   : last_chunk != nullptr && strstr(last_chunk, "\r\n\r\n") != nullptr;
+                                      : last_chunk != nullptr && strstr(last_chunk, "\r\n\r\n") != nullptr;
     if (!is_whole) {
         return nullptr;
     }

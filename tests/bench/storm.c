@@ -72,7 +72,7 @@ static bool response_is_complete(const char *text)
     const char *length = strstr(text, stated);
     const char *last_chunk = length == nullptr ? strstr(body, "\r\n0\r\n") : nullptr;
     return length != nullptr ? strlen(body + 4) >= strtoul(length + sizeof stated - 1, nullptr, 10)
-                          : last_chunk != nullptr && strstr(last_chunk, "\r\n\r\n") != nullptr;
+                             : last_chunk != nullptr && strstr(last_chunk, "\r\n\r\n") != nullptr;
 }
 
 /* Returns whether the I/O call succeeded, or false if the socket isn't ready. Any other failure ends the program. */
@@ -91,7 +91,7 @@ static bool host_send(const struct host *host)
 {
     size_t len = strlen(host->request);
     ssize_t n = host->tls != nullptr ? gnutls_record_send(host->tls, host->request, len)
-                                  : send(host->fd, host->request, len, MSG_NOSIGNAL);
+                                     : send(host->fd, host->request, len, MSG_NOSIGNAL);
     CHECK(n < 0 || (size_t)n == len);
     return has_succeeded(host, n, "send");
 }
@@ -102,8 +102,8 @@ static bool host_receive(struct host *host)
     for (;;) {
         char bytes[READ_BYTES + 1];
         errno = 0;
-        ssize_t n =
-            host->tls != nullptr ? gnutls_record_recv(host->tls, bytes, READ_BYTES) : recv(host->fd, bytes, READ_BYTES, 0);
+        ssize_t n = host->tls != nullptr ? gnutls_record_recv(host->tls, bytes, READ_BYTES)
+                                         : recv(host->fd, bytes, READ_BYTES, 0);
         if (n == 0) {
             errx(1, "a connection was closed without a response");
         }

@@ -194,7 +194,7 @@ void write_instant(struct contract_draw *draw, int64_t s, char text[CONTRACT_TEX
     };
     enum { RFC_3339_FORMS = 13, INSTANT_FORMS = 20 };
     const struct form *form = percent(draw, 97) ? &forms[below(draw, draw->rules >= 4 ? INSTANT_FORMS : RFC_3339_FORMS)]
-                                                : &forms[INSTANT_FORMS + below(draw, COUNT(forms) - INSTANT_FORMS)];
+                                                : &forms[INSTANT_FORMS + below(draw, _Countof(forms) - INSTANT_FORMS)];
     time_t seconds = (time_t)(s + form->ahead_minutes * 60);
     struct tm tm;
     (void)gmtime_r(&seconds, &tm);
@@ -240,9 +240,9 @@ static void draw_durations(struct contract_draw *draw, struct contract_body *bod
                                     9007199254740991};
     static const uint64_t estimates[] = {0, 1, 500, 5000, 30000, 90000, 604770000, 604770001, 9007199254740991};
     body->has_ttl = percent(draw, 80);
-    body->ttl_ms = body->has_ttl ? ttls[below(draw, percent(draw, 85) ? 5 : COUNT(ttls))] : 0;
+    body->ttl_ms = body->has_ttl ? ttls[below(draw, percent(draw, 85) ? 5 : _Countof(ttls))] : 0;
     body->has_estimate = percent(draw, 40);
-    body->estimate_ms = body->has_estimate ? estimates[below(draw, percent(draw, 90) ? 4 : COUNT(estimates))] : 0;
+    body->estimate_ms = body->has_estimate ? estimates[below(draw, percent(draw, 90) ? 4 : _Countof(estimates))] : 0;
 }
 
 static void change_a_bit(struct contract_draw *draw, struct contract_body *body)
@@ -305,7 +305,7 @@ static void write_key(char key[CONTRACT_TEXT], unsigned number)
         const char *after;
     } forms[] = {{"key-", 1, ""}, {"", 32, ""},  {"", 8, "0123456789abcdef01234567"},
                  {"A", 31, ""},   {"", 31, "g"}, {":", 31, ""}};
-    size_t i = number % COUNT(forms);
+    size_t i = number % _Countof(forms);
     (void)snprintf(key, CONTRACT_TEXT, "%s%0*x%s", forms[i].before, forms[i].digits, number, forms[i].after);
 }
 
@@ -409,7 +409,7 @@ static void draw_renewals(struct contract_draw *draw, const struct contract_mode
         copy_text(renewal->schedule, draw_held(draw, model));
         renewal->token = draw_token(draw, model, renewal->schedule);
         renewal->has_ttl = percent(draw, 60);
-        renewal->ttl_ms = renewal->has_ttl ? ttls[below(draw, percent(draw, 80) ? 4 : COUNT(ttls))] : 0;
+        renewal->ttl_ms = renewal->has_ttl ? ttls[below(draw, percent(draw, 80) ? 4 : _Countof(ttls))] : 0;
         bool is_twice = false; /* a batch must not name the same grant twice */
         for (int j = 0; j < command->n_renewals; j++) {
             is_twice |= command->renewals[j].token == renewal->token;
@@ -442,7 +442,7 @@ static void draw_release(struct contract_draw *draw, const struct contract_model
     command->token = late != nullptr ? late->token : draw_token(draw, model, command->name);
     step->granted_by[0] = step_of(model, granted_by, command->token);
     command->outcome =
-        percent(draw, 92) ? outcomes[below(draw, COUNT(outcomes) - (draw->rules < 4))] : CONTRACT_NOTHING;
+        percent(draw, 92) ? outcomes[below(draw, _Countof(outcomes) - (draw->rules < 4))] : CONTRACT_NOTHING;
     if (draw->rules >= 4 && percent(draw, 40)) {
         draw_report(draw, command);
     }
@@ -547,10 +547,10 @@ static void draw_group(struct contract_draw *draw, struct contract_command *comm
 static void draw_freeze(struct contract_draw *draw, struct contract_command *command)
 {
     static const uint64_t ttls[] = {1, 100, 400, 1000, 2000, 30000, 300000, 0, 365 * CONTRACT_DAY_MS + 1};
-    copy_text(command->name, percent(draw, 90) ? SCOPES[1 + below(draw, COUNT(SCOPES) - 1)] : SCOPES[0]);
+    copy_text(command->name, percent(draw, 90) ? SCOPES[1 + below(draw, _Countof(SCOPES) - 1)] : SCOPES[0]);
     command->kind = percent(draw, 70) ? CONTRACT_PUT_FREEZE : CONTRACT_DELETE_FREEZE;
     if (command->kind == CONTRACT_PUT_FREEZE) {
-        command->ttl_ms = ttls[below(draw, percent(draw, 90) ? 7 : COUNT(ttls))];
+        command->ttl_ms = ttls[below(draw, percent(draw, 90) ? 7 : _Countof(ttls))];
         write_text(command->actor, "ops-", below(draw, 4));
         write_text(command->reason, "because ", below(draw, 4));
     }
@@ -567,7 +567,7 @@ static enum contract_kind draw_kind(struct contract_draw *draw)
                   {820, CONTRACT_RENEW_BATCH},     {870, CONTRACT_REVOKE},    {915, CONTRACT_PUT_SCHEDULE},
                   {940, CONTRACT_DELETE_SCHEDULE}, {965, CONTRACT_PUT_GROUP}, {995, CONTRACT_PUT_FREEZE}};
     uint64_t dice = below(draw, 1000);
-    for (size_t i = 0; i < COUNT(shares); i++) {
+    for (size_t i = 0; i < _Countof(shares); i++) {
         if (dice < shares[i].until) {
             return shares[i].kind;
         }

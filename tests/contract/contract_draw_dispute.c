@@ -16,7 +16,7 @@ void draw_begin_dispute(struct contract_draw *draw)
     struct contract_dispute *dispute = &draw->dispute;
     dispute->commands = DISPUTE_COMMANDS;
     dispute->asked_s = draw->time.wall_ms / 1000;
-    for (size_t i = 0; i < COUNT(dispute->sides); i++) {
+    for (size_t i = 0; i < _Countof(dispute->sides); i++) {
         dispute->sides[i] = PICK(draw, definitions);
         dispute->sides[i].max_attempts = 1;
         dispute->sides[i].rule = contract_core_rule(&dispute->sides[i]);

@@ -4,8 +4,7 @@
 
 #include "contract_draw.h"
 
-#define COUNT(array)      _Countof(array)
-#define PICK(draw, array) ((array)[below(draw, COUNT(array))])
+#define PICK(draw, array) ((array)[below(draw, _Countof(array))])
 
 uint64_t below(struct contract_draw *draw, uint64_t bound);
 bool percent(struct contract_draw *draw, unsigned chance);

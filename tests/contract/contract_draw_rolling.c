@@ -16,7 +16,7 @@ static const char *const DECLINES[] = {"skipped", "skipped", "declined", "hosts_
 
 const char *draw_rolling_schedule(struct contract_draw *draw)
 {
-    const char *id = SCHEDULES[below(draw, percent(draw, 25) ? 3 : COUNT(SCHEDULES))];
+    const char *id = SCHEDULES[below(draw, percent(draw, 25) ? 3 : _Countof(SCHEDULES))];
     bool has_one_host = draw->n_steps / 1000 % 2 == 1; /* in phases, so that `fix` can lose its last member */
     return has_one_host && strcmp(id, "fix@host-1") == 0 ? "child" : id;
 }

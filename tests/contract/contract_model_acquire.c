@@ -697,7 +697,7 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
     struct contract_schedule *schedule = model_schedule(model, command->name);
     char message[CONTRACT_TEXT] = "";
     const char *reason = answer->notes.blocked_by != nullptr ? reason_of_obstacle(model, &terms->turn, answer, message)
-                                                          : reason_of_code(answer, message);
+                                                             : reason_of_code(answer, message);
     if (terms->is_overlap_skip) {
         model_text(message, "an earlier run held the lock");
         reason = "skipped";

@@ -433,8 +433,8 @@ void model_put_schedule(struct contract_model *model, const struct contract_comm
         return;
     }
     struct contract_schedule *schedule = model_schedule(model, command->name);
-    if (model->no_growth &&
-        (schedule == nullptr || !schedule->has_policy || length_of_texts(&schedule->policy) < length_of_texts(policy))) {
+    if (model->no_growth && (schedule == nullptr || !schedule->has_policy ||
+                             length_of_texts(&schedule->policy) < length_of_texts(policy))) {
         answer->code = "capacity";
         return;
     }
@@ -530,8 +530,9 @@ void model_put_freeze(struct contract_model *model, const struct contract_comman
     }
     struct contract_freeze *freeze = find_freeze(model, command->name);
     bool is_counted = strcmp(command->name, "*") != 0; /* a full disk doesn't limit the texts of the `*` freeze */
-    if (model->no_growth && (freeze == nullptr || (is_counted && strlen(freeze->actor) + strlen(freeze->reason) <
-                                                                  strlen(command->actor) + strlen(command->reason)))) {
+    if (model->no_growth &&
+        (freeze == nullptr || (is_counted && strlen(freeze->actor) + strlen(freeze->reason) <
+                                                 strlen(command->actor) + strlen(command->reason)))) {
         answer->code = "capacity";
         return;
     }

@@ -385,7 +385,8 @@ bool model_record_statement(struct contract_model *model, const struct contract_
     struct contract_declarer *entry =
         schedule == nullptr ? nullptr : find_declarer(&schedule->timetable, command->body.holder);
     const struct model_statement statement = model_statement_of(&command->constraints);
-    if (entry == nullptr || model_text_equal(entry->statement.text, statement.text) || model_is_private(model, command)) {
+    if (entry == nullptr || model_text_equal(entry->statement.text, statement.text) ||
+        model_is_private(model, command)) {
         return false;
     }
     entry->statement = statement;

@@ -4,7 +4,6 @@
 #ifndef BATON_TESTS_CONTRACT_MODEL_FIRINGS_H
 #define BATON_TESTS_CONTRACT_MODEL_FIRINGS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

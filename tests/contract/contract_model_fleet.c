@@ -466,7 +466,7 @@ void model_put_drain(struct contract_model *model, const struct contract_command
     }
     struct contract_freeze *drain = model_drain(model, command->name);
     if (model->no_growth && (drain == nullptr || strlen(drain->actor) + strlen(drain->reason) <
-                                                  strlen(command->actor) + strlen(command->reason))) {
+                                                     strlen(command->actor) + strlen(command->reason))) {
         answer->code = "capacity";
         return;
     }

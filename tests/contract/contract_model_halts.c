@@ -43,7 +43,7 @@ static void add_absent(const struct contract_model *model, struct causes *causes
 {
     const struct contract_schedule *first = causes->absent;
     if (first == nullptr || (is_down(model, member) != is_down(model, first) ? is_down(model, member)
-                                                                          : strcmp(member->id, first->id) < 0)) {
+                                                                             : strcmp(member->id, first->id) < 0)) {
         causes->absent = member;
     }
 }

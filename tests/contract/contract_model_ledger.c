@@ -453,7 +453,8 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
     bool is_claimed = running != nullptr && running->is_unconfirmed;
     firing->attempts = occurrence == nullptr ? firing->attempts : occurrence->attempts - is_claimed;
     firing->is_claimed = false;
-    if (firing->attempts == 0 && (success != nullptr || occurrence->has_succeeded || (running != nullptr && !is_claimed))) {
+    if (firing->attempts == 0 &&
+        (success != nullptr || occurrence->has_succeeded || (running != nullptr && !is_claimed))) {
         firing->attempts = 1; /* the occurrence memory was cleared since the grant */
     }
     if (success != nullptr || occurrence->has_succeeded) {
@@ -543,7 +544,7 @@ static struct contract_firing *surplus(struct contract_schedule *schedule, bool 
         }
         n++;
         if (next == nullptr || (is_ahead ? firing->token - 1 <= next->token - 1
-                                      : model_firing_is_closed(firing) || !model_firing_is_closed(next))) {
+                                         : model_firing_is_closed(firing) || !model_firing_is_closed(next))) {
             next = firing;
         }
     }

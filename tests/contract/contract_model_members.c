@@ -38,7 +38,8 @@ static struct contract_schedule *next_of_job(const struct contract_model *model,
 struct model_schedules model_members(const struct contract_model *model, const char *job)
 {
     struct model_schedules members = {.n = 0};
-    for (struct contract_schedule *at = next_of_job(model, job, ""); at != nullptr; at = next_of_job(model, job, at->id)) {
+    for (struct contract_schedule *at = next_of_job(model, job, ""); at != nullptr;
+         at = next_of_job(model, job, at->id)) {
         if (at->rolling.is_member) {
             members.at[members.n++] = at;
         }
@@ -50,7 +51,8 @@ struct model_schedules model_schedules_of(const struct contract_model *model, co
 {
     struct model_schedules all = {.at = {model_schedule((struct contract_model *)model, job)}};
     all.n = all.at[0] != nullptr;
-    for (struct contract_schedule *at = next_of_job(model, job, ""); at != nullptr; at = next_of_job(model, job, at->id)) {
+    for (struct contract_schedule *at = next_of_job(model, job, ""); at != nullptr;
+         at = next_of_job(model, job, at->id)) {
         all.at[all.n++] = at;
     }
     return all;
@@ -207,7 +209,8 @@ const struct contract_policy *model_policy_of(const struct contract_model *model
         return nullptr;
     }
     const char *name = schedule->rolling.constraints.job;
-    const struct contract_schedule *job = name[0] == '\0' ? nullptr : model_schedule((struct contract_model *)model, name);
+    const struct contract_schedule *job =
+        name[0] == '\0' ? nullptr : model_schedule((struct contract_model *)model, name);
     const struct contract_schedule *owner = job != nullptr && job->has_policy ? job : schedule;
     return owner->has_policy ? &owner->policy : nullptr;
 }

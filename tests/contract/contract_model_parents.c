@@ -304,7 +304,8 @@ static bool search_parents(struct contract_model *model, const char *id, struct 
             search->n_visited++ >= PAUSE_SEARCH_JOBS) {
             continue;
         }
-        if (planner->timetable.next_s > search->at_s && last_firing_if(model, planner, search->at_s, FROZEN) == nullptr) {
+        if (planner->timetable.next_s > search->at_s &&
+            last_firing_if(model, planner, search->at_s, FROZEN) == nullptr) {
             continue;
         }
         const struct contract_freeze *pause = model_freeze_of(model, parent);

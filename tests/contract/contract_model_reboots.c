@@ -113,7 +113,8 @@ static bool own_host_rebooted(struct contract_model *model, const char *id, cons
 
 static bool has_lost_its_agents(struct contract_model *model, const char *id, int64_t since_ms)
 {
-    bool is_lost = model_count_agents(model, (struct agent_filter){.job = id}) > 0 && !model_is_agent(model, id, nullptr);
+    bool is_lost =
+        model_count_agents(model, (struct agent_filter){.job = id}) > 0 && !model_is_agent(model, id, nullptr);
     for (const struct contract_schedule *at = model->schedules; at < model->schedules + CONTRACT_SCHEDULES; at++) {
         is_lost = is_lost && !(rebooted_between(at, since_ms, INT64_MAX) && runs_on(model, id, model_host_of(at)));
     }

@@ -16,8 +16,9 @@ static const struct contract_schedule *first_member(const struct contract_model 
     const struct contract_schedule *first = nullptr;
     bool has_stages = false;
     for (size_t i = 0; i < members.n; i++) {
-        first = first == nullptr || members.at[i]->rolling.joined_wall_ms < first->rolling.joined_wall_ms ? members.at[i]
-                                                                                                       : first;
+        first = first == nullptr || members.at[i]->rolling.joined_wall_ms < first->rolling.joined_wall_ms
+                    ? members.at[i]
+                    : first;
         has_stages |= members.at[i]->rolling.constraints.staging != CONTRACT_UNSTAGED;
     }
     int64_t age_ms = has_stages ? model->wall_ms - first->rolling.joined_wall_ms : ROLLOUT_MS;

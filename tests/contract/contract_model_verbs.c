@@ -7,7 +7,8 @@
 
 const struct contract_firing *model_trigger_named(struct contract_schedule *schedule, const char *occurrence)
 {
-    return schedule != nullptr && strncmp(occurrence, "trigger-", 8) == 0 ? model_ledger_find(schedule, occurrence) : nullptr;
+    return schedule != nullptr && strncmp(occurrence, "trigger-", 8) == 0 ? model_ledger_find(schedule, occurrence)
+                                                                          : nullptr;
 }
 
 /* Returns the first of the firings with which `firing` shares its run, or else `firing`, as a planned instant or a
@@ -171,7 +172,7 @@ static struct model_schedules remaining_of(const struct contract_model *model, c
     struct model_schedules targets = {.n = 0};
     for (size_t i = 0; i < all->n; i++) {
         if (repeated_key != nullptr ? has_key(all->at[i], repeated_key)
-                                 : round->planned_s == 0 || is_remaining(model, all->at[i], round)) {
+                                    : round->planned_s == 0 || is_remaining(model, all->at[i], round)) {
             targets.at[targets.n++] = all->at[i];
         }
     }

@@ -197,7 +197,8 @@ static void check_failures(struct contract_promise *promise, const struct turn *
     const struct turn *failed = nullptr;
     for (size_t i = promise->first; i < promise->n_turns; i++) {
         const struct turn *other = &promise->turns[i];
-        if (!other->halts || !(job != nullptr ? is_of_job(promise, other, job) : strcmp(other->group, turn->group) == 0)) {
+        if (!other->halts ||
+            !(job != nullptr ? is_of_job(promise, other, job) : strcmp(other->group, turn->group) == 0)) {
             continue;
         }
         if (strcmp(other->host, turn->host) == 0) {

@@ -174,7 +174,7 @@ static void on_abort(int signal_number)
 static struct left_alone {
     struct contract_core *core;
     struct left_alone *next;
-} * all_left_alone;
+} *all_left_alone;
 
 static void leave_alone(struct pair *pair)
 {

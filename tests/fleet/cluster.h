@@ -4,7 +4,6 @@
 #ifndef BATON_FLEET_CLUSTER_H
 #define BATON_FLEET_CLUSTER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "sim/world.h"

@@ -25,7 +25,6 @@
 #ifndef BATON_FLEET_JOURNAL_H
 #define BATON_FLEET_JOURNAL_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

@@ -285,7 +285,7 @@ static bool totals_print(const struct totals *totals, const struct options *opti
     const char *only = options->fleet.event;
     for (size_t kind = 0; !options->replays && kind < event_kind_count; kind++) {
         bool is_expected = only != nullptr ? strcmp(only, event_kinds[kind].name) == 0
-                                        : seeds >= COVERING_SEEDS && kind < kinds && !event_kinds[kind].is_rare;
+                                           : seeds >= COVERING_SEEDS && kind < kinds && !event_kinds[kind].is_rare;
         if (is_expected && totals->events[kind] == 0) {
             printf("FAILED: this event never happened: %s\n", event_kinds[kind].name);
             is_covered = false;
@@ -416,11 +416,12 @@ static bool option_apply(struct options *options, int letter)
 int main(int argc, char **argv)
 {
     static const struct option names[] = {
-        {"seeds", 1, nullptr, 's'},    {"from", 1, nullptr, 'f'},      {"fresh", 0, nullptr, 'F'},   {"workers", 1, nullptr, 'w'},
-        {"lines", 1, nullptr, 'l'},    {"fail-fast", 0, nullptr, 'x'}, {"verbose", 0, nullptr, 'v'}, {"known", 1, nullptr, 'k'},
-        {"rule", 1, nullptr, 'r'},     {"hours", 1, nullptr, 'H'},     {"hosts", 1, nullptr, 'h'},   {"jobs", 1, nullptr, 'j'},
-        {"nodes", 1, nullptr, 'n'},    {"save", 1, nullptr, 'S'},      {"replay", 1, nullptr, 'R'},  {"event", 1, nullptr, 'e'},
-        {"patching", 0, nullptr, 'p'}, {nullptr, 0, nullptr, 0}};
+        {"seeds", 1, nullptr, 's'},   {"from", 1, nullptr, 'f'},     {"fresh", 0, nullptr, 'F'},
+        {"workers", 1, nullptr, 'w'}, {"lines", 1, nullptr, 'l'},    {"fail-fast", 0, nullptr, 'x'},
+        {"verbose", 0, nullptr, 'v'}, {"known", 1, nullptr, 'k'},    {"rule", 1, nullptr, 'r'},
+        {"hours", 1, nullptr, 'H'},   {"hosts", 1, nullptr, 'h'},    {"jobs", 1, nullptr, 'j'},
+        {"nodes", 1, nullptr, 'n'},   {"save", 1, nullptr, 'S'},     {"replay", 1, nullptr, 'R'},
+        {"event", 1, nullptr, 'e'},   {"patching", 0, nullptr, 'p'}, {nullptr, 0, nullptr, 0}};
     static struct options options = {
         .fleet.seed = 1, .seeds = 1, .workers = 1, .lines = 40, .known_path = KNOWN_BREACHES};
     bool is_valid = true;

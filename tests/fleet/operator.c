@@ -159,12 +159,12 @@ static void operator_go_on(void *arg)
         after(5 * SECOND_MS, operator_go_on, nullptr);
         return;
     }
-    const struct os_program program = {.arguments = command->words,
-                                       .environment =
-                                           (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", nullptr},
-                                       .captures_output = true,
-                                       .exited = command_exited,
-                                       .context = command};
+    const struct os_program program = {
+        .arguments = command->words,
+        .environment = (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", nullptr},
+        .captures_output = true,
+        .exited = command_exited,
+        .context = command};
     operator.is_typing = true;
     command->action.began_ms = os_now_ms();
     (void)machine_spawn(&fleet.office, &program);
@@ -212,7 +212,7 @@ static void advice_follow(void *arg);
  * meanwhile. */
 static void advice_await(void *arg)
 {
-    bool goes_on = operator.has_changed && operator.steps_left> 0;
+    bool goes_on = operator.has_changed && operator.steps_left > 0;
     events_hold(operator.queue != nullptr || goes_on);
     if (operator.queue != nullptr) {
         after(5 * SECOND_MS, advice_await, arg);

@@ -18,12 +18,12 @@ static struct {
 static void probe_spawn(const char *argument, void (*exited)(void *context, int status, const char *output),
                         void *context)
 {
-    const struct os_program program = {.arguments = (const char *[]){"baton", "status", argument, nullptr},
-                                       .environment =
-                                           (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", nullptr},
-                                       .captures_output = true,
-                                       .exited = exited,
-                                       .context = context};
+    const struct os_program program = {
+        .arguments = (const char *[]){"baton", "status", argument, nullptr},
+        .environment = (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", nullptr},
+        .captures_output = true,
+        .exited = exited,
+        .context = context};
     (void)machine_spawn(&fleet.office, &program);
 }
 
@@ -157,7 +157,8 @@ static void probe_read(void *context, int status, const char *output)
 {
     (void)context;
     CHECK(WIFEXITED(status));
-    if (probe.output != nullptr && strcmp(probe.output, output) == 0 && probe.status->exit_code == WEXITSTATUS(status)) {
+    if (probe.output != nullptr && strcmp(probe.output, output) == 0 &&
+        probe.status->exit_code == WEXITSTATUS(status)) {
         probe_record();
         return;
     }

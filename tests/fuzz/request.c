@@ -27,7 +27,8 @@ static struct slice take(struct slice *rest, char end)
 /* Checks the response's status and JSON body. `flags` are passed to json_loadb. */
 static void check_answer(const struct api_answer *answer, size_t flags)
 {
-    json_t *body = json_loadb((const char *)answer->body.base, answer->body.len, JSON_REJECT_DUPLICATES | flags, nullptr);
+    json_t *body =
+        json_loadb((const char *)answer->body.base, answer->body.len, JSON_REJECT_DUPLICATES | flags, nullptr);
     CHECK(answer->status >= 200 && answer->status < 600 && (body != nullptr || answer->status == 204));
     json_decref(body);
 }

@@ -116,7 +116,8 @@ static struct sending *make_withdrawal(const struct agent *agent)
     struct sending *sending = about_job(agent, CONTRACT_DELETE_TIMETABLE);
     const struct process *process = process_of(agent);
     WRITE(sending->command.body.holder, "host-%u", agent->client.index);
-    WRITE(sending->command.presence.agent, "%s", process != nullptr && process->epoch != 0 ? process->presence.agent : "");
+    WRITE(sending->command.presence.agent, "%s",
+          process != nullptr && process->epoch != 0 ? process->presence.agent : "");
     return sending;
 }
 

@@ -77,7 +77,7 @@ void audit_check_presence(struct audit *audit, const struct lock_table *table, c
     }
     bool may_forget_members =
         audit->promise != nullptr && (command->kind == COMMAND_FORGET_HOST ||
-                                   (command->kind == COMMAND_AGENT_TIMEOUT && command->agent_timeout.forgets));
+                                      (command->kind == COMMAND_AGENT_TIMEOUT && command->agent_timeout.forgets));
     struct lock_table_counts after;
     lock_table_count(table, &after);
     if (after.held != before->held || after.next_token != before->next_token) {

@@ -238,8 +238,8 @@ static struct ask *find_ask(struct audit *audit, const struct command *command, 
         asked.renew.reboot.n_voters = 0;
     }
     struct declaration declaration;
-    bool is_later_try =
-        asked.kind == COMMAND_ACQUIRE && asked.acquire.declaration != nullptr && asked.acquire.declaration->keeps_existing;
+    bool is_later_try = asked.kind == COMMAND_ACQUIRE && asked.acquire.declaration != nullptr &&
+                        asked.acquire.declaration->keeps_existing;
     if (is_later_try) {
         declaration = *asked.acquire.declaration;
         declaration.keeps_existing = false;

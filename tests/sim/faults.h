@@ -7,7 +7,6 @@
 #ifndef BATON_SIM_FAULTS_H
 #define BATON_SIM_FAULTS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #ifndef BATON_SIM_JOBS_H
 #define BATON_SIM_JOBS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "world.h"

@@ -164,8 +164,8 @@ static void partition(struct cluster *cluster)
     say(cluster, one_line ? "parts a line of" : "parts", &cluster->members[alone]);
     cluster->counts.partitions++;
     cluster->counts.partitions_one_way += out != in;
-    (void)sim_schedule(&cluster->world, nullptr, rng_between(&cluster->rng, 50, 6000) * SIM_MS, SIM_SCENARIO, mend_network,
-                       cluster);
+    (void)sim_schedule(&cluster->world, nullptr, rng_between(&cluster->rng, 50, 6000) * SIM_MS, SIM_SCENARIO,
+                       mend_network, cluster);
 }
 
 /* Splits the members into two random sides, and blocks traffic between them in one or both directions. */
@@ -490,8 +490,9 @@ void nemesis_begin(struct cluster *cluster)
 {
     cluster->calm = false;
     cluster->world.pool_most_ns = SIM_S; /* a snapshot under way may outlast a leader */
-    cluster->strike = sim_schedule(&cluster->world, nullptr, rng_between(&cluster->plan, 20, cluster->strike_ms) * SIM_MS,
-                                   SIM_SCENARIO, strike, cluster);
+    cluster->strike =
+        sim_schedule(&cluster->world, nullptr, rng_between(&cluster->plan, 20, cluster->strike_ms) * SIM_MS,
+                     SIM_SCENARIO, strike, cluster);
 }
 
 void nemesis_end(struct cluster *cluster)

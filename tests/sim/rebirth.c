@@ -184,7 +184,8 @@ static bool disk_look(struct member *member, struct lock_table *table, struct la
     member_storage_options(member, &options);
     options.only_look = true;
     enum error error = storage_open(&options, &storage, &text);
-    bool has_state = error == ERROR_NONE && storage_identity(storage) != nullptr && storage_identity(storage)->initialised;
+    bool has_state =
+        error == ERROR_NONE && storage_identity(storage) != nullptr && storage_identity(storage)->initialised;
     if (has_state) {
         storage_loaded(storage, &loaded);
         has_state = loaded.n_entries > 0 || loaded.snapshot.index > 0;

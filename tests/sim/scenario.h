@@ -4,7 +4,6 @@
 #ifndef BATON_SIM_SCENARIO_H
 #define BATON_SIM_SCENARIO_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "counts.h"

@@ -2,7 +2,6 @@
 #ifndef BATON_SIM_SHRINK_H
 #define BATON_SIM_SHRINK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

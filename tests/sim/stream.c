@@ -177,8 +177,8 @@ static void keep_alive(void *arg)
 void sim_stream_opened(struct connection *connection)
 {
     connection->open = true;
-    connection->keep_alive =
-        sim_schedule(connection->stream->fabric->world, nullptr, KEEP_ALIVE_IDLE_NS, SIM_NETWORK, keep_alive, connection);
+    connection->keep_alive = sim_schedule(connection->stream->fabric->world, nullptr, KEEP_ALIVE_IDLE_NS, SIM_NETWORK,
+                                          keep_alive, connection);
 }
 
 /* ---- bytes ---- */
@@ -299,8 +299,8 @@ static void check_timeout(void *arg)
         sim_stream_end_with(from, CONNECTION_TIMED_OUT, 0);
         return;
     }
-    from->timeout = sim_schedule(world, nullptr, from->progress_ns + fabric->user_timeout_ns - world->now_ns, SIM_NETWORK,
-                                 check_timeout, from);
+    from->timeout = sim_schedule(world, nullptr, from->progress_ns + fabric->user_timeout_ns - world->now_ns,
+                                 SIM_NETWORK, check_timeout, from);
 }
 
 void sim_stream_kick(struct connection *from)

@@ -84,8 +84,8 @@ bool __wrap_lock_table_heartbeat_is_unchanged(const struct lock_table *table, co
 {
     bool is_unchanged = __real_lock_table_heartbeat_is_unchanged(table, command, outcome);
     if (is_unchanged && is_heard(table)) {
-        audit_unlogged(tapped->audit, table, nullptr, &(struct command){.kind = COMMAND_HEARTBEAT, .heartbeat = *command},
-                       outcome);
+        audit_unlogged(tapped->audit, table, nullptr,
+                       &(struct command){.kind = COMMAND_HEARTBEAT, .heartbeat = *command}, outcome);
     }
     return is_unchanged;
 }

@@ -12,7 +12,6 @@
 #ifndef BATON_SIM_WORLD_H
 #define BATON_SIM_WORLD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -72,7 +72,8 @@ static enum match match_list(char *list, const char *user)
         if (strcasecmp(word, "ALL") == 0 ||
             (user != nullptr ? strcmp(word, user) == 0 : strcasecmp(word, "LOCAL") == 0 || strcmp(word, "cron") == 0)) {
             match = MATCH_YES;
-        } else if (user != nullptr ? strchr(word, '@') != nullptr || is_in_group(user, word) : strcmp(word, "crond") == 0) {
+        } else if (user != nullptr ? strchr(word, '@') != nullptr || is_in_group(user, word)
+                                   : strcmp(word, "crond") == 0) {
             match = MAX(match, MATCH_PERHAPS);
         }
     }

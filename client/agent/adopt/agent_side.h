@@ -7,7 +7,6 @@
 #ifndef BATON_AGENT_ADOPT_AGENT_SIDE_H
 #define BATON_AGENT_ADOPT_AGENT_SIDE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

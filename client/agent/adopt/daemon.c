@@ -80,7 +80,7 @@ static bool identify(struct daemon *cron, const char *path)
         cron->kind = DAEMON_CRONIE;
         cron->spool = bytes_find(program, "/var/spool/cron/crontabs") != nullptr ? "/var/spool/cron/crontabs/"
                       : bytes_find(program, "/var/spool/cron/tabs") != nullptr   ? "/var/spool/cron/tabs/"
-                                                                              : "/var/spool/cron/";
+                                                                                 : "/var/spool/cron/";
         cron->takes_empty_values = true;
         cron->takes_mail_option = strtol(cronie_minor, nullptr, 10) >= 7;
     } else if (bytes_find(program, "Syntax error, this crontab file will be ignored") != nullptr) {

@@ -175,7 +175,7 @@ bool moved_is_edited(const struct moved_file *files, const struct source *source
         return line->file->state == MOVED_OUTDATED;
     }
     while (files != nullptr && !(files->state == MOVED_ORPHANED &&
-                              (strcmp(files->origin, source->path) == 0 || is_renamed(files, source, line)))) {
+                                 (strcmp(files->origin, source->path) == 0 || is_renamed(files, source, line)))) {
         files = files->next;
     }
     return files != nullptr;

@@ -239,7 +239,8 @@ void rules_apply(const struct daemon *cron, struct source *source)
         line->obstacle.why = of_file != nullptr ? of_file : check_entry(cron, source, line);
         if (line->obstacle.why == nullptr && line->job != nullptr) {
             const char *why = of_variable != nullptr ? of_variable : check_behaviour(cron, source, line->job);
-            line->obstacle = (struct obstacle){why != nullptr ? why : check_host_local(source, line, is_of_package), true};
+            line->obstacle =
+                (struct obstacle){why != nullptr ? why : check_host_local(source, line, is_of_package), true};
         }
     }
 }

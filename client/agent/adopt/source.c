@@ -77,7 +77,8 @@ struct source *source_read(const char *path)
     char target[PATH_MAX];
     source->text = system_read(path, &source->status);
     source->is_link = source->text == nullptr && errno == ELOOP && !is_users && realpath(path, target) != nullptr;
-    if (source->text == nullptr && (!source->is_link || (source->text = system_read(target, &source->status)) == nullptr)) {
+    if (source->text == nullptr &&
+        (!source->is_link || (source->text = system_read(target, &source->status)) == nullptr)) {
         free(source);
         return nullptr;
     }

@@ -3,7 +3,6 @@
 #ifndef BATON_AGENT_AGENDA_H
 #define BATON_AGENT_AGENDA_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -34,8 +34,9 @@ static void warn_of_other_programs(struct loader *loader, const struct value *ma
     struct program program = program_of(job);
     for (const struct key *key = spec_keys; key->name != nullptr; key++) {
         const struct value *value = key_is_run_command(key) ? value_or_default(mapping, defaults, key->name) : nullptr;
-        char *const *words =
-            value != nullptr && value->text == nullptr ? *(char **const *)((const char *)&job->spec + key->offset) : nullptr;
+        char *const *words = value != nullptr && value->text == nullptr
+                                 ? *(char **const *)((const char *)&job->spec + key->offset)
+                                 : nullptr;
         if (words != nullptr) {
             program.name = words[0];
             warn_of_program(loader, value->place, key->name, &program, user);
@@ -195,7 +196,8 @@ static bool read_user(struct loader *loader, const struct value *name, bool may_
     /* A token file that comes from the client file (base/client_file.h) is readable by a group on purpose, so it gets
      * no warning. */
     bool is_shared = secret == loader->config->client_file.token_file;
-    if (*user != nullptr && secret != nullptr && !is_shared && !(*user)->is_caller && user_may_access(*user, secret, R_OK)) {
+    if (*user != nullptr && secret != nullptr && !is_shared && !(*user)->is_caller &&
+        user_may_access(*user, secret, R_OK)) {
         loader_warn(loader, name->place,
                     "user: \"%.60s\" may read the token file %.200s: give it to root, with mode 600", name->text,
                     secret);

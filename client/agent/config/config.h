@@ -7,7 +7,6 @@
 #ifndef BATON_AGENT_CONFIG_H
 #define BATON_AGENT_CONFIG_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

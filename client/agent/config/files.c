@@ -448,7 +448,7 @@ static bool file_keep(struct config_files *files, struct config_file *file, cons
     file->error_line = old->error_line;
     file->unknown_uid = old->unknown_uid;
     return (old->error == nullptr || ((file->error = client_arena_copy(&files->arena, old->error)) != nullptr &&
-                                   (file->summary = client_arena_copy(&files->arena, old->summary)) != nullptr)) &&
+                                      (file->summary = client_arena_copy(&files->arena, old->summary)) != nullptr)) &&
            (old->text == nullptr || files_copy_text(files, file, old));
 }
 
@@ -603,7 +603,8 @@ struct omission_search {
 static bool may_have_jobs(struct config_files *files, const char *path, bool is_portable)
 {
     struct config_file file = {.path = path, .is_in_directory = true};
-    bool may_have = file_read(files, &file, is_portable) != nullptr || memmem(file.text, file.len, "jobs", 4) != nullptr;
+    bool may_have =
+        file_read(files, &file, is_portable) != nullptr || memmem(file.text, file.len, "jobs", 4) != nullptr;
     free(file.text);
     return may_have;
 }

@@ -78,5 +78,5 @@ bool identity_read(struct loader *loader, const struct value *mapping)
     config->path = client_arena_copy(&config->arena, path);
     return config->path != nullptr && identity_read_prefix(loader, prefix) &&
            (name != nullptr || (config->name = default_name(config, loader->options->paths,
-                                                         prefix != nullptr && prefix->place.line > 0)) != nullptr);
+                                                            prefix != nullptr && prefix->place.line > 0)) != nullptr);
 }

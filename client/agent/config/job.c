@@ -206,7 +206,7 @@ static bool read_timetable(struct loader *loader, const struct value *mapping, c
     char cron_zone[ZONE_NAME_BYTES] = "";
     char why[256];
     if (cron != nullptr ? !timetable_parse(value->text, &job->timetable, cron_zone, why, sizeof why)
-                     : !timetable_parse_every(value->text, &job->timetable, why, sizeof why)) {
+                        : !timetable_parse_every(value->text, &job->timetable, why, sizeof why)) {
         return loader_fail(loader, value->place, "%s: %s", value->key, why);
     }
     if (timetable_has_start(&job->timetable) && !spell_period(loader, job)) {

@@ -66,7 +66,8 @@ static bool read_key(struct loader *loader, const struct key *key, const struct 
     }
     struct spec_reader reader = job_keys_reader(loader, job);
     reader.label = given != nullptr ? given->key : key->name;
-    if (spec_read(&reader, key, given != nullptr ? given->text : nullptr, given != nullptr ? given->words : nullptr, &job->spec)) {
+    if (spec_read(&reader, key, given != nullptr ? given->text : nullptr, given != nullptr ? given->words : nullptr,
+                  &job->spec)) {
         return value == nullptr || !key_is_run_command(key) ||
                check_run_command(loader, value, *(char ***)((char *)&job->spec + key->offset));
     }

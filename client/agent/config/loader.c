@@ -32,8 +32,8 @@ void path_make_absolute(const char *path, char *absolute)
     }
 }
 
-static void __attribute__((format(printf, 4, 0)))
-render(char text[CONFIG_WHY_BYTES], struct place place, const char *label, const char *format, va_list arguments)
+static void __attribute__((format(printf, 4, 0))) render(char text[CONFIG_WHY_BYTES], struct place place,
+                                                         const char *label, const char *format, va_list arguments)
 {
     int len = place.line > 0 ? snprintf(text, CONFIG_WHY_BYTES, "%.400s:%d: %s", place.file, place.line, label)
                              : snprintf(text, CONFIG_WHY_BYTES, "%.400s: %s", place.file, label);
@@ -62,7 +62,8 @@ void loader_warn(struct loader *loader, struct place place, const char *format, 
     render(text, place, "warning: ", format, arguments);
     va_end(arguments);
     char *copy = client_arena_copy(&config->arena, text);
-    char **warnings = copy != nullptr ? array_grow((void *)config->warnings, config->warning_count, sizeof copy) : nullptr;
+    char **warnings =
+        copy != nullptr ? array_grow((void *)config->warnings, config->warning_count, sizeof copy) : nullptr;
     if (warnings != nullptr) {
         config->warnings = warnings;
         warnings[config->warning_count++] = copy;
@@ -111,7 +112,8 @@ bool loader_report_unread(struct loader *loader, const char *path, const char *c
 struct value *value_add(struct loader *loader, struct value *parent, const char *key, const char *text, int line)
 {
     struct value *value = client_arena_alloc(&loader->arena, sizeof *value);
-    if (value == nullptr || (text != nullptr && (value->text = client_arena_copy(&loader->config->arena, text)) == nullptr)) {
+    if (value == nullptr ||
+        (text != nullptr && (value->text = client_arena_copy(&loader->config->arena, text)) == nullptr)) {
         return nullptr;
     }
     value->kind = text != nullptr ? VALUE_TEXT : VALUE_MAPPING;

@@ -13,7 +13,8 @@
 bool state_directory_find(char path[PATH_MAX])
 {
     const char *list = getenv("STATE_DIRECTORY");
-    return list != nullptr && list[0] == '/' && snprintf(path, PATH_MAX, "%.*s", (int)strcspn(list, ":"), list) < PATH_MAX;
+    return list != nullptr && list[0] == '/' &&
+           snprintf(path, PATH_MAX, "%.*s", (int)strcspn(list, ":"), list) < PATH_MAX;
 }
 
 bool reboot_can_store(char why[PROGRAM_WHY_BYTES])

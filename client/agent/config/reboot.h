@@ -3,7 +3,6 @@
 #define BATON_AGENT_CONFIG_REBOOT_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 #include "agent/config/program.h"
 

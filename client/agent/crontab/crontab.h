@@ -8,7 +8,6 @@
 #ifndef BATON_AGENT_CRONTAB_CRONTAB_H
 #define BATON_AGENT_CRONTAB_CRONTAB_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

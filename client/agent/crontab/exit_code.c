@@ -4,7 +4,6 @@
 #include "agent/crontab/exit_code.h"
 
 #include <regex.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -24,8 +24,8 @@ static bool is_in_url(const char *command, const char *at)
 static const char *find_word(const char *command, const char *word)
 {
     for (const char *at = command; (at = strstr(at, word)) != nullptr; at++) {
-        if ((at == command || strchr(SEPARATORS "/", at[-1]) != nullptr) && strchr(SEPARATORS, at[strlen(word)]) != nullptr &&
-            !is_in_url(command, at)) {
+        if ((at == command || strchr(SEPARATORS "/", at[-1]) != nullptr) &&
+            strchr(SEPARATORS, at[strlen(word)]) != nullptr && !is_in_url(command, at)) {
             return at + strlen(word);
         }
     }

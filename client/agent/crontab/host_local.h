@@ -3,8 +3,6 @@
 #ifndef BATON_AGENT_CRONTAB_HOST_LOCAL_H
 #define BATON_AGENT_CRONTAB_HOST_LOCAL_H
 
-#include <stdbool.h>
-
 /* Returns what makes `command` look host-local: the name of a well-known per-host program, or a name of the local host
  * such as "localhost". Returns NULL if the command has neither. */
 const char *host_local_program(const char *command);

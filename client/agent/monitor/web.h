@@ -5,7 +5,6 @@
 #ifndef BATON_AGENT_WEB_H
 #define BATON_AGENT_WEB_H
 
-#include <stdbool.h>
 #include <sys/socket.h>
 
 struct web_address {

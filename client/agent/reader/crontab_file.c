@@ -247,7 +247,8 @@ static bool add_unless_set(struct reader *reader, const char *key, const char *t
 /* The line's time fields become the job's `cron`, from which job_read parses the timetable. */
 static bool add_timetable(struct reader *reader, const struct crontab_item *item)
 {
-    return value_get(&reader->settings, "every") != nullptr || add_unless_set(reader, "cron", item->timetable, item->line);
+    return value_get(&reader->settings, "every") != nullptr ||
+           add_unless_set(reader, "cron", item->timetable, item->line);
 }
 
 /* Whether the line must not run while its user's account is expired. This imitates the host's cron, which learns of
@@ -371,8 +372,7 @@ static void derive_id(const struct loader *loader, const struct crontab_item *it
             scoped.user = user;
         }
         crontab_schedule_id(&scoped, id);
-    } while (loader->options->paths[1] != nullptr && is_id_taken(loader, item, id) &&
-             ++level < _Countof(scopes));
+    } while (loader->options->paths[1] != nullptr && is_id_taken(loader, item, id) && ++level < _Countof(scopes));
 }
 
 static struct value *id_of_next_job(const struct reader *reader)
@@ -432,7 +432,8 @@ static bool add_owner(struct reader *reader, const struct crontab_item *item)
 static bool skip_line(struct reader *reader, const struct crontab_item *item, const struct account *accounts)
 {
     struct loader *loader = reader->loader;
-    const char *user = loader->accounts != accounts && loader->accounts->user == nullptr ? loader->accounts->name : nullptr;
+    const char *user =
+        loader->accounts != accounts && loader->accounts->user == nullptr ? loader->accounts->name : nullptr;
     const char *summary = user != nullptr ? "its user is unknown or not available to the agent" : loader->line_error;
     bool is_tolerated = loader->options->is_tolerant && summary != nullptr;
     loader->is_tolerable = summary != nullptr && !is_tolerated;
@@ -475,7 +476,8 @@ static bool add_job(struct reader *reader, const struct crontab_item *item)
     }
     char *line = client_arena_alloc(&loader->config->arena, strlen(item->command) + CRONTAB_SPLIT_EXTRA_BYTES);
     bool is_named = value_get(&reader->settings, "schedule") != nullptr;
-    if (line == nullptr || (!is_named && !add_unless_set(reader, "job", id, item->line)) || !add_timetable(reader, item) ||
+    if (line == nullptr || (!is_named && !add_unless_set(reader, "job", id, item->line)) ||
+        !add_timetable(reader, item) ||
         (reader->zone != nullptr && !add_unless_set(reader, "timezone", reader->zone->value, reader->zone->line)) ||
         (item->user != nullptr && !add_unless_set(reader, "user", item->user, item->line)) ||
         !check_characters(loader, &reader->settings) || !choose_id(reader, item, &legacy_id)) {
@@ -551,7 +553,7 @@ bool crontab_file_read(struct loader *loader, char *text)
                             .is_packaged = !loader->options->is_portable && host_local_is_packaged(loader->file.file)};
     const struct passwd *own = getpwuid(geteuid());
     if (own != nullptr && ((reader.own_name = client_arena_copy(&loader->arena, own->pw_name)) == nullptr ||
-                        (reader.own_home = client_arena_copy(&loader->arena, own->pw_dir)) == nullptr)) {
+                           (reader.own_home = client_arena_copy(&loader->arena, own->pw_dir)) == nullptr)) {
         return false;
     }
     struct crontab crontab = {0};

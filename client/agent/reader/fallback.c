@@ -49,7 +49,8 @@ bool fallback_prepare(const struct loader *loader, struct config_files *files)
         return true;
     }
     bool is_essential = files->format == CONFIG_YAML ? file == files->list : files->is_single && previous == nullptr;
-    if (!loader->options->is_tolerant || file == nullptr || is_essential || (file->error != nullptr && file->text == nullptr)) {
+    if (!loader->options->is_tolerant || file == nullptr || is_essential ||
+        (file->error != nullptr && file->text == nullptr)) {
         return false;
     }
     free(file->text);

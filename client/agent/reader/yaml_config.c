@@ -119,7 +119,8 @@ static bool refuse_main_keys(struct loader *loader, const struct value *root)
 
 static bool parse_included(struct loader *loader, struct document *document, const struct value *main_defaults)
 {
-    if (document->file->text == nullptr && document->file->refusal == nullptr) { /* rejected, with no earlier valid text */
+    if (document->file->text == nullptr &&
+        document->file->refusal == nullptr) { /* rejected, with no earlier valid text */
         return true;
     }
     struct value *root = parse_mapping(loader, document->file);

@@ -129,7 +129,8 @@ static bool read_mapping(struct reader *reader, struct value *mapping)
     }
     /* In {cron: 0,30 * * * *}, YAML ends the value at the comma and takes the rest for a key without a value. */
     const struct value *cron = is_flow ? value_get(mapping, "cron") : nullptr;
-    if (cron != nullptr && cron->is_plain && cron->next != nullptr && cron->next->is_plain && cron->next->text[0] == 0) {
+    if (cron != nullptr && cron->is_plain && cron->next != nullptr && cron->next->is_plain &&
+        cron->next->text[0] == 0) {
         reject(reader, cron->place.line, SYNTAX_QUOTE_CRON);
     }
     return reader->parser.error == YAML_NO_ERROR;

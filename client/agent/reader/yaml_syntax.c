@@ -1,6 +1,5 @@
 #include "agent/reader/yaml_syntax.h"
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -207,7 +206,8 @@ static const char *line_hint(const yaml_parser_t *failed, const char *line)
     bool is_in_line = failed->problem_mark.column < strlen(line);
     const char *at = is_in_line ? line + failed->problem_mark.column : "";
     if (*at == '\t' || memchr(line, '\t', strspn(line, " \t")) != nullptr) {
-        return strstr(failed->problem, "tab") != nullptr || *at == '\t' ? "YAML allows no tab here: use spaces" : nullptr;
+        return strstr(failed->problem, "tab") != nullptr || *at == '\t' ? "YAML allows no tab here: use spaces"
+                                                                        : nullptr;
     }
     if (strncmp(line, "```", 3) == 0) {
         return "remove the Markdown code fence";
@@ -230,7 +230,8 @@ static const char *line_hint(const yaml_parser_t *failed, const char *line)
 static int explain_unclosed(const yaml_parser_t *failed, const struct survey *survey, char *why, size_t why_size)
 {
     int begin_line = (int)failed->context_mark.line + 1;
-    if (survey->quote_line != 0 || (has_context(failed, "quoted") && strstr(failed->problem, "unexpected") != nullptr)) {
+    if (survey->quote_line != 0 ||
+        (has_context(failed, "quoted") && strstr(failed->problem, "unexpected") != nullptr)) {
         (void)snprintf(why, why_size, "the quotation mark in this line isn't closed");
         return survey->quote_line != 0 ? survey->quote_line : begin_line;
     }

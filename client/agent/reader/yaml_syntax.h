@@ -3,7 +3,6 @@
 #ifndef BATON_AGENT_YAML_SYNTAX_H
 #define BATON_AGENT_YAML_SYNTAX_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <yaml.h>

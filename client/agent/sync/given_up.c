@@ -40,7 +40,8 @@ void given_up_add(struct given_up *given_up, struct given_up_key key, int64_t wi
 bool given_up_has(const struct given_up *given_up, struct given_up_key key)
 {
     char text[KEY_BYTES];
-    return json_object_size(given_up->firings) > 0 && json_object_get(given_up->firings, key_render(key, text)) != nullptr;
+    return json_object_size(given_up->firings) > 0 &&
+           json_object_get(given_up->firings, key_render(key, text)) != nullptr;
 }
 
 static void forget_ended(json_t *firings, int64_t wall_ms)

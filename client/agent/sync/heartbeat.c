@@ -184,7 +184,8 @@ static json_t *send_fallback(struct heartbeat *heartbeat, const char *refusal)
         response = send_body(heartbeat, body, &result);
         result_clean(heartbeat->reported, sizeof heartbeat->reported, response != nullptr ? text : "");
     }
-    return response == nullptr && !is_reported && heartbeat->revision[0] != 0 ? send_short(heartbeat, &result) : response;
+    return response == nullptr && !is_reported && heartbeat->revision[0] != 0 ? send_short(heartbeat, &result)
+                                                                              : response;
 }
 
 /* Sends the full form, and the fallback if that is refused. Returns the response of whichever was accepted, or NULL.

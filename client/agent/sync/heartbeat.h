@@ -7,7 +7,6 @@
 #define BATON_AGENT_SYNC_HEARTBEAT_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "baton.h"
 #include "lib/call.h"

@@ -4,7 +4,6 @@
 #ifndef BATON_AGENT_SYNC_PACE_H
 #define BATON_AGENT_SYNC_PACE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { PACE_HEARTBEAT_MS = 10000 };

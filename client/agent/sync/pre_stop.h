@@ -7,8 +7,6 @@
 #ifndef BATON_AGENT_SYNC_PRE_STOP_H
 #define BATON_AGENT_SYNC_PRE_STOP_H
 
-#include <stdbool.h>
-
 /* With `stops_agent`, sends SIGTERM to each agent that uses the state directory `directory`, and waits for its exit.
  * Otherwise only waits until the jobs that are running have ended. Returns the exit code for this process. */
 int pre_stop(const char *directory, bool stops_agent);

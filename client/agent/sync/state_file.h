@@ -11,7 +11,6 @@
 #define BATON_AGENT_SYNC_STATE_FILE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #define STATE_FILE_LOCKS "timetables-*.json.lock" /* a glob pattern for the lock files of all agents */
 

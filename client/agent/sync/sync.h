@@ -11,7 +11,6 @@
 #define BATON_AGENT_SYNC_SYNC_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "agent/sync/heartbeat.h"

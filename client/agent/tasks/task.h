@@ -6,7 +6,6 @@
 #ifndef BATON_AGENT_TASK_H
 #define BATON_AGENT_TASK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum {

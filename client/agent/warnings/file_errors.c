@@ -13,7 +13,8 @@
  * if an older release wrote the state file, and then matches any file. */
 static bool error_hides_file(const struct config_error *error, const char *path)
 {
-    if (error->job != nullptr || error->file->text != nullptr) { /* with its last valid text, the file's jobs are loaded */
+    if (error->job != nullptr ||
+        error->file->text != nullptr) { /* with its last valid text, the file's jobs are loaded */
         return false;
     }
     /* The path that could not be read may also be a directory or a glob pattern. */
@@ -53,7 +54,8 @@ static const struct config_error *find_cause(const struct causes *causes, const 
     int index = first_error_of_file(causes, path != nullptr ? path : "");
     char id[BATON_NAME_MAX + 1];
     (void)snprintf(id, sizeof id, "%s", schedule);
-    for (char *end = id + strlen(id); end != nullptr; end = strrchr(id, '@')) { /* a rolling job's schedule is ID@HOST */
+    for (char *end = id + strlen(id); end != nullptr;
+         end = strrchr(id, '@')) { /* a rolling job's schedule is ID@HOST */
         *end = 0;
         const json_t *own = json_object_get(causes->by_job, id);
         index = own != nullptr && json_integer_value(own) < index ? (int)json_integer_value(own) : index;

@@ -4,7 +4,6 @@
 #define BATON_BASE_FORMAT_OUTPUT_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 

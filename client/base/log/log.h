@@ -5,7 +5,6 @@
 #ifndef BATON_AGENT_LOG_H
 #define BATON_AGENT_LOG_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum log_level { LOG_ERROR, LOG_WARNING, LOG_INFO, LOG_DEBUG };

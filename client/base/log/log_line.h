@@ -6,7 +6,6 @@
 #define BATON_BASE_LOG_LOG_LINE_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 struct log_line {

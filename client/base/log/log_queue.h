@@ -6,7 +6,6 @@
 #ifndef BATON_BASE_LOG_LOG_QUEUE_H
 #define BATON_BASE_LOG_LOG_QUEUE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum {

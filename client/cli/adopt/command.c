@@ -255,7 +255,8 @@ int command_adopt(int argc, char **argv)
         {"apply", 0, nullptr, "move the named lines; without names, ask for each", .flag = &given.apply},
         {"sync", 0, nullptr, "make the agent follow later edits of moved lines", .flag = &given.sync},
         {"undo", 0, nullptr, "return all moved lines to cron", .flag = &given.undo},
-        {"force", 0, nullptr, "move a FILE:LINE that looks host-local, or may\nbehave differently", .flag = &given.force},
+        {"force", 0, nullptr, "move a FILE:LINE that looks host-local, or may\nbehave differently",
+         .flag = &given.force},
         {"no-unit", 0, nullptr, "set up no systemd unit: your own agent is running", .flag = &given.no_unit},
         {0},
     };

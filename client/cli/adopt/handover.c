@@ -186,8 +186,8 @@ static bool check_stage(const struct common *service)
     const char *prefix = getenv("BATON_PREFIX");
     char setting[PATH_MAX];
     (void)snprintf(setting, sizeof setting, "--set=prefix=%s", prefix != nullptr ? prefix : "");
-    const char *argv[UNIT_ARGUMENTS_MAX] = {"agent",    "--crontab", staged,
-                                            "--system", "--check",   prefix != nullptr && prefix[0] != 0 ? setting : nullptr};
+    const char *argv[UNIT_ARGUMENTS_MAX] = {
+        "agent", "--crontab", staged, "--system", "--check", prefix != nullptr && prefix[0] != 0 ? setting : nullptr};
     FILE *listing = tmpfile();
     if (listing == nullptr) {
         return system_fail("create", "a file in /tmp");

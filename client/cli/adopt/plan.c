@@ -44,7 +44,8 @@ static void print_week_step_warning(const struct source *source, const struct cr
     const struct week_step_job step = {.expression = job->timetable,
                                        .sets_either_day = source_setting(source, job, "either_day") != nullptr,
                                        .advice = "in the agent's file, write @every"};
-    bool is_replaced = source_setting(source, job, "every") != nullptr || source_setting(source, job, "cron") != nullptr;
+    bool is_replaced =
+        source_setting(source, job, "every") != nullptr || source_setting(source, job, "cron") != nullptr;
     char warning[WEEK_STEP_WARNING_BYTES];
     if (!is_replaced && week_step_find_warning(&step, warning)) {
         printf("  (warning: %s)", warning);
@@ -103,8 +104,8 @@ static void print_moved(const struct moved_file *files, const struct source *sou
  * `ADOPT_MARK`. A tool that manages the crontab may then fail to find its line, and append it again. */
 static bool repeats_moved_line(const struct source *source, const struct source_line *line)
 {
-    for (const struct source_line *other = source->lines; line->job != nullptr && line->job->repeats > 0 && other < line;
-         other++) {
+    for (const struct source_line *other = source->lines;
+         line->job != nullptr && line->job->repeats > 0 && other < line; other++) {
         if (other->is_moved && other->file != nullptr && other->len == line->len &&
             memcmp(other->text, line->text, (size_t)line->len) == 0) {
             return true;
@@ -121,8 +122,8 @@ static void print_entry(const struct source *source, const struct source_line *l
                              : reason;
     plan_print_line(source, line, reason != nullptr || (has_choice && !line->is_chosen) ? "stays" : "share",
                     line->file != nullptr ? "runs twice: the agent has it too; name it with --apply, or leave it to "
-                                         "cron with baton adopt --sync"
-                                       : remark);
+                                            "cron with baton adopt --sync"
+                                          : remark);
 }
 
 static void print_orphan(const struct moved_file *file)

@@ -3,7 +3,6 @@
 #ifndef BATON_CLI_ADOPT_UNIT_H
 #define BATON_CLI_ADOPT_UNIT_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "base/global_options.h"

@@ -14,13 +14,9 @@ void actor_send_with_calls(struct request *request);
 
 /* The entries for --actor and --reason in a command's table of options. `place` receives the value. */
 #define ACTOR_OPTION(place)                                                                                            \
-    {                                                                                                                  \
-        "actor", 0, "NAME", "name to record (default: user@host)", .text = (place), .variable = "BATON_ACTOR"          \
-    }
+    {"actor", 0, "NAME", "name to record (default: user@host)", .text = (place), .variable = "BATON_ACTOR"}
 #define REASON_OPTION(place)                                                                                           \
-    {                                                                                                                  \
-        "reason", 'r', "TEXT", "shown to rejected clients and in the history; required", .text = (place)               \
-    }
+    {"reason", 'r', "TEXT", "shown to rejected clients and in the history; required", .text = (place)}
 
 /* Checks that --reason was given. If not, prints an error that refers to the help of `command`, and returns false. */
 bool reason_check(const char *reason, const char *command);

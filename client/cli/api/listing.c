@@ -45,7 +45,8 @@ static bool page_load(struct pages *pages)
 json_t *pages_peek(struct pages *pages)
 {
     while (!pages->is_done && pages->at == json_array_size(page_rows(pages))) {
-        pages->is_done = pages->request->code != 0 || (pages->page != nullptr && !page_turn(pages)) || !page_load(pages);
+        pages->is_done =
+            pages->request->code != 0 || (pages->page != nullptr && !page_turn(pages)) || !page_load(pages);
     }
     return pages->is_done ? nullptr : json_array_get(page_rows(pages), pages->at);
 }

@@ -31,7 +31,8 @@ json_t *rolling_participants(struct request *request, const char *id)
         .request = request, .path = request_path("/timetables?prefix=", id, "%40"), .key = "timetables"};
     char shortest[BATON_NAME_MAX + 1];
     bool may_have_participants = name_participant(id, "a", shortest, nullptr);
-    for (json_t *timetable; may_have_participants && (timetable = pages_peek(&pages)) != nullptr; pages_advance(&pages)) {
+    for (json_t *timetable; may_have_participants && (timetable = pages_peek(&pages)) != nullptr;
+         pages_advance(&pages)) {
         if (result_has_string(json_object_get(timetable, "constraints"), "job", id)) {
             json_array_append(participants, timetable);
         }

@@ -4,7 +4,6 @@
 #define BATON_CLI_API_STATEFULSET_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #include "baton.h"
 

@@ -118,8 +118,8 @@ bool suggest_if_unknown(struct baton *client, const struct collection *collectio
 {
     char *path = request_path(collection->item_path, typed, "");
     struct baton_result result;
-    (void)baton_call(client, &(struct baton_call){.method = "GET", .path = path, .timeout_ms = REQUEST_PEEK_MS}, nullptr,
-                     &result);
+    (void)baton_call(client, &(struct baton_call){.method = "GET", .path = path, .timeout_ms = REQUEST_PEEK_MS},
+                     nullptr, &result);
     free(path);
     text[0] = 0;
     if (request_is_not_found(&result)) {

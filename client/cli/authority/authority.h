@@ -8,7 +8,6 @@
 #define BATON_CLI_AUTHORITY_AUTHORITY_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { AUTHORITY_SANS = 16 };

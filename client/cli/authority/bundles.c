@@ -43,7 +43,8 @@ static json_t *bundle_create(struct authority *authority, const char *kind, cons
 {
     json_t *bundle =
         system_require(json_pack("{si ss ss s[]}", "baton_bundle", BUNDLE_FORMAT, "kind", kind, "name", name, "nodes"));
-    fields_copy(bundle, authority->state, (const char *[]){"serial", "expires_s", "ca", "first_ca", "ca_serial", nullptr});
+    fields_copy(bundle, authority->state,
+                (const char *[]){"serial", "expires_s", "ca", "first_ca", "ca_serial", nullptr});
     if (state_text(bundle, "first_ca") != nullptr) {
         state_set(bundle, "baton_bundle", json_integer(BUNDLE_FORMAT_WITH_CHANGES));
     }
@@ -153,10 +154,12 @@ static bool token_write(struct authority *authority, const char *name, const jso
     const char *holder = state_text(token, "holder");
     bool is_admin = strcmp(kind, "admin") == 0;
     const char *place = is_admin ? "your machine" : "each job host";
-    bool is_abrupt = authority->new_ca_key != nullptr && json_object_get(authority->state, "cross_certificate") == nullptr;
+    bool is_abrupt =
+        authority->new_ca_key != nullptr && json_object_get(authority->state, "cross_certificate") == nullptr;
     return bundle_update(authority, bundle,
-                         authority_format(authority, "%s and, after the %s, run as %s", holder != nullptr ? holder : place,
-                                          is_abrupt ? "first node" : "nodes", is_admin ? "yourself" : "root"));
+                         authority_format(authority, "%s and, after the %s, run as %s",
+                                          holder != nullptr ? holder : place, is_abrupt ? "first node" : "nodes",
+                                          is_admin ? "yourself" : "root"));
 }
 
 bool authority_write_bundles(struct authority *authority)

@@ -264,8 +264,9 @@ bool authority_replace_ca(struct authority *authority)
         authority,
         "%s\nEach host trusts the old CA until its setup. Give ca.pem to Prometheus and other clients.\n%s%s",
         order_advice(authority),
-        origin != nullptr ? "All tokens have new secrets. Keep the directory private and backed up, on another machine.\n"
-                       : "",
+        origin != nullptr
+            ? "All tokens have new secrets. Keep the directory private and backed up, on another machine.\n"
+            : "",
         authority->advice);
     return authority_write(authority, NEW_KEY_FILE, pair.key);
 }

@@ -16,7 +16,8 @@
 
 json_t *authority_keep(struct authority *authority, json_t *value)
 {
-    return value == nullptr ? nullptr : system_require(json_array_append_new(authority->pool, value) == 0 ? value : nullptr);
+    return value == nullptr ? nullptr
+                            : system_require(json_array_append_new(authority->pool, value) == 0 ? value : nullptr);
 }
 
 static const char *text_keep(struct authority *authority, char *text)
@@ -124,7 +125,8 @@ static bool state_load(struct authority *authority)
     if (text == nullptr && errno != ENOENT) {
         return system_fail("read", path);
     }
-    json_t *state = text == nullptr ? nullptr : authority_keep(authority, json_loads(text + bom_length(text), 0, nullptr));
+    json_t *state =
+        text == nullptr ? nullptr : authority_keep(authority, json_loads(text + bom_length(text), 0, nullptr));
     if (text != nullptr && (state == nullptr || !bundle_checksum_matches(state))) {
         return authority_fail(authority, EXIT_REFUSED,
                               "%s is damaged or was edited: restore it from a backup. " BUNDLE_LOST_ADVICE, path);

@@ -204,7 +204,8 @@ bool authority_import_tokens(struct authority *authority, const json_t *lines)
         int64_t end_s = authority->now_s + (int64_t)(authority->request->grace_ms / 1000);
         const char *expires = state_text(line, "expires");
         struct tm fields = {0};
-        if (expires != nullptr && strptime(expires, "%Y-%m-%dT%H:%M:%SZ", &fields) != nullptr && timegm(&fields) < end_s) {
+        if (expires != nullptr && strptime(expires, "%Y-%m-%dT%H:%M:%SZ", &fields) != nullptr &&
+            timegm(&fields) < end_s) {
             end_s = timegm(&fields);
         }
         state_set(json_object_get(token, "retired"), state_text(line, "digest"), json_integer(end_s));

@@ -59,8 +59,8 @@ static void give_back(struct request *request, const char *schedule, const char 
 {
     char *path =
         request_query(request_query(request_path("/locks/", schedule, ""), "token", token), "outcome", "abandoned");
-    (void)baton_call(request->client, &(struct baton_call){.method = "DELETE", .path = path, .may_repeat = true}, nullptr,
-                     nullptr);
+    (void)baton_call(request->client, &(struct baton_call){.method = "DELETE", .path = path, .may_repeat = true},
+                     nullptr, nullptr);
     free(path);
 }
 

@@ -67,7 +67,8 @@ static bool nodes_include(const json_t *nodes, const json_t *member)
         const char *address = strstr(result_string(node, "endpoint"), "://");
         if (json_is_object(health)
                 ? result_has_string(health, "node", result_string(member, "name"))
-                : result_has_string(member, "http", address != nullptr ? address + 3 : result_string(node, "endpoint"))) {
+                : result_has_string(member, "http",
+                                    address != nullptr ? address + 3 : result_string(node, "endpoint"))) {
             return true;
         }
     }

@@ -42,8 +42,9 @@ static void holders_print(struct request *request, struct table *table, const js
  * job. */
 static json_t *run_summary(const struct output *output, json_t *run)
 {
-    static const struct part parts[] = {
-        {"", "outcome", SHOW_OUTCOME, ""}, {"", "unreported", SHOW_UNREPORTED, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
+    static const struct part parts[] = {{"", "outcome", SHOW_OUTCOME, ""},
+                                        {"", "unreported", SHOW_UNREPORTED, ""},
+                                        {nullptr, nullptr, SHOW_TEXT, nullptr}};
     if (!output->is_terminal || !show_was_left_to_expire(run)) {
         return json_incref(run);
     }
@@ -116,7 +117,8 @@ int command_show(int argc, char **argv)
                                 .about = "Shows who has a lock, its number of waiters and its last run.",
                                 .example = "baton show nightly"};
     if (request_open(&request, &usage, argc, argv)) {
-        json_t *status = request_fetch(&request, "GET", request_path("/locks/", request.arguments.list[0], ""), nullptr);
+        json_t *status =
+            request_fetch(&request, "GET", request_path("/locks/", request.arguments.list[0], ""), nullptr);
         if (status != nullptr && request.common.json) {
             output_json(&request.output, status);
         } else if (status != nullptr) {

@@ -108,12 +108,9 @@ int command_release(int argc, char **argv)
 /* ---- revoke ---- */
 
 static const struct show_field revoked_fields[] = {
-    {"TOKEN", "token", SHOW_NUMBER, false},
-    {"HOLDER", "holder", SHOW_TEXT, false},
-    {"OUTCOME", "outcome", SHOW_OUTCOME, false},
-    {"STARTED", "acquired_at", SHOW_INSTANT, false},
-    {"TOOK", "duration_ms", SHOW_TIME, false},
-    {"OCCURRENCE", "occurrence", SHOW_TEXT, true},
+    {"TOKEN", "token", SHOW_NUMBER, false},      {"HOLDER", "holder", SHOW_TEXT, false},
+    {"OUTCOME", "outcome", SHOW_OUTCOME, false}, {"STARTED", "acquired_at", SHOW_INSTANT, false},
+    {"TOOK", "duration_ms", SHOW_TIME, false},   {"OCCURRENCE", "occurrence", SHOW_TEXT, true},
     {nullptr, nullptr, SHOW_TEXT, false},
 };
 
@@ -142,7 +139,8 @@ static bool is_retried(const struct request *request, const char *id, const json
 
 static void successor_warn(const struct request *request, const char *id, const json_t *run)
 {
-    static const struct part expiry[] = {{" (within ", "remaining_ms", SHOW_TIME, ")"}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
+    static const struct part expiry[] = {{" (within ", "remaining_ms", SHOW_TIME, ")"},
+                                         {nullptr, nullptr, SHOW_TEXT, nullptr}};
     json_t *lock = request_peek(request->client, request_path("/locks/", id, ""));
     char within[64];
     phrase(&request->output, expiry, result_find_holder(lock, (uint64_t)field_number(run, "token")), within,
@@ -210,7 +208,8 @@ int command_revoke(int argc, char **argv)
     const struct option_entry options[] = {
         REASON_OPTION(&revocation.reason),
         ACTOR_OPTION(&revocation.actor),
-        {"force", 0, nullptr, "free the lock immediately; only if the job is certainly dead", .flag = &revocation.force},
+        {"force", 0, nullptr, "free the lock immediately; only if the job is certainly dead",
+         .flag = &revocation.force},
         {0},
     };
     const struct usage usage = {

@@ -206,8 +206,8 @@ static json_t *read_turns(struct search *search)
     json_t *wanted = json_array();
     struct round_pages pages = {.request = &search->request, .job = search->job};
     for (const json_t *rounds; json_array_size(wanted) == 0 && (rounds = round_pages_next(&pages)) != nullptr;) {
-        for (size_t i = 0; i < json_array_size(rounds) && (search->time.text != nullptr || json_array_size(wanted) == 0);
-             i++) {
+        for (size_t i = 0;
+             i < json_array_size(rounds) && (search->time.text != nullptr || json_array_size(wanted) == 0); i++) {
             const json_t *turns = json_object_get(json_array_get(rounds, i), "hosts");
             for (size_t k = 0; k < json_array_size(turns); k++) {
                 json_t *turn = json_array_get(turns, k);

@@ -70,7 +70,8 @@ void logs_add_attempts(json_t *records, const json_t *runs)
 {
     for (size_t i = 0; i < json_array_size(runs); i++) {
         json_t *run = json_array_get(runs, i);
-        if (!result_has_string(run, "outcome", "abandoned") && logs_find_token(records, logs_token_of(run)) == nullptr) {
+        if (!result_has_string(run, "outcome", "abandoned") &&
+            logs_find_token(records, logs_token_of(run)) == nullptr) {
             (void)json_object_set(run, "started_at", json_object_get(run, "acquired_at"));
             (void)json_object_set(run, "state", json_object_get(run, "outcome"));
             (void)json_array_append(records, run);

@@ -88,7 +88,8 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
          .variable = "BATON_STATUS_FILE"},
         {"log-format", 0, "FORMAT", "text (default), or json: one object a line, and\nlabelled output",
          .text = &options->log_format},
-        {"clean-environment", 0, nullptr, "give COMMAND only the variables above, and NAME for each\nBATON_JOB_ENV_NAME",
+        {"clean-environment", 0, nullptr,
+         "give COMMAND only the variables above, and NAME for each\nBATON_JOB_ENV_NAME",
          .flag = &options->has_clean_environment},
         {"keep-fd", 0, "N", "with --user, pass descriptor N on to COMMAND; may be repeated",
          .list = &options->kept_fd_words},
@@ -150,8 +151,8 @@ static bool refuse_user(struct run *run, const char *why)
 static bool open_user(struct run *run)
 {
     char why[256];
-    return run->options.spec.user == nullptr || (run->user = user_open(run->options.spec.user, why, sizeof why)) != nullptr ||
-           refuse_user(run, why);
+    return run->options.spec.user == nullptr ||
+           (run->user = user_open(run->options.spec.user, why, sizeof why)) != nullptr || refuse_user(run, why);
 }
 
 static bool accept_handover(struct run *run)

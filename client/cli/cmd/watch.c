@@ -31,7 +31,8 @@ struct watch {
 static bool is_wanted(const char *list, const char *kind)
 {
     size_t len = strlen(kind);
-    for (const char *at = list; at != nullptr && len > 0; at = strchr(at, ',') != nullptr ? strchr(at, ',') + 1 : nullptr) {
+    for (const char *at = list; at != nullptr && len > 0;
+         at = strchr(at, ',') != nullptr ? strchr(at, ',') + 1 : nullptr) {
         if (strncmp(at, kind, len) == 0 && (at[len] == 0 || at[len] == ',')) {
             return true;
         }
@@ -153,7 +154,8 @@ static void follow_all(struct watch *watch, char *path)
         was_connected = true;
         backoff_ms = watch->is_connected ? BACKOFF_FIRST_MS : backoff_ms * 2;
         backoff_ms = backoff_ms > BACKOFF_MOST_MS ? BACKOFF_MOST_MS : backoff_ms;
-        (void)nanosleep(&(struct timespec){.tv_sec = backoff_ms / 1000, .tv_nsec = backoff_ms % 1000 * 1000000}, nullptr);
+        (void)nanosleep(&(struct timespec){.tv_sec = backoff_ms / 1000, .tv_nsec = backoff_ms % 1000 * 1000000},
+                        nullptr);
     }
     free(path);
 }

@@ -4,7 +4,6 @@
 #define BATON_CLI_FLEET_FORECAST_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum {

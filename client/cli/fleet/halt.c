@@ -136,7 +136,7 @@ static void host_require(struct request *request, const json_t *job, const char 
     json_t *participant =
         name_is_schedule(id) ? request_try(request, "GET", request_path(collection_jobs.item_path, id, "")) : nullptr;
     bool is_known = participant != nullptr || (result_has_string(halt, "job", request->arguments.list[0]) &&
-                                            result_has_string(halt, "host", host));
+                                               result_has_string(halt, "host", host));
     if (request->code == 0 && !is_known && !rolling_is_job(job)) {
         command_complain("%s is not a rolling job: baton drain keeps jobs off a host", request->arguments.list[0]);
         request_fail(request, EXIT_REFUSED);

@@ -19,12 +19,9 @@ struct selection {
 };
 
 static const struct show_field fields[] = {
-    {"START", "at", SHOW_INSTANT, false},
-    {"HOST", "host", SHOW_TEXT, false},
-    {"LATE", "lateness_ms", SHOW_RUNTIME, false},
-    {"DURATION", "duration_ms", SHOW_RUNTIME, false},
-    {"RESULT", "result", SHOW_OUTCOME, false},
-    {"NOTE", "note", SHOW_TEXT, false},
+    {"START", "at", SHOW_INSTANT, false},         {"HOST", "host", SHOW_TEXT, false},
+    {"LATE", "lateness_ms", SHOW_RUNTIME, false}, {"DURATION", "duration_ms", SHOW_RUNTIME, false},
+    {"RESULT", "result", SHOW_OUTCOME, false},    {"NOTE", "note", SHOW_TEXT, false},
     {nullptr, nullptr, SHOW_TEXT, false},
 };
 
@@ -102,7 +99,8 @@ static void history_print(struct request *request, const struct selection *selec
 {
     const char *id = selection->id;
     json_t *rows = json_array();
-    json_t *job = id != nullptr ? request_try(request, "GET", request_path(collection_jobs.item_path, id, "")) : nullptr;
+    json_t *job =
+        id != nullptr ? request_try(request, "GET", request_path(collection_jobs.item_path, id, "")) : nullptr;
     history_add_actions(request, id, rows);
     bool is_known = id == nullptr || job != nullptr;
     /* A job that was removed has no status, but still counts as known if an admin's action names exactly this job.

@@ -18,8 +18,9 @@ int64_t history_instant_ms(const json_t *row, const char *key)
     const char *text = result_string(row, key);
     const char *fraction = strchr(text, '.');
     int64_t at_s;
-    return datetime_parse(text, &at_s) ? at_s * 1000 + (fraction != nullptr ? strtol(fraction + 1, nullptr, 10) % 1000 : 0)
-                                       : 0;
+    return datetime_parse(text, &at_s)
+               ? at_s * 1000 + (fraction != nullptr ? strtol(fraction + 1, nullptr, 10) % 1000 : 0)
+               : 0;
 }
 
 static void row_set_span(json_t *row, const char *key, const char *from, const char *to)

@@ -113,8 +113,8 @@ static json_t *job_read_summary(struct request *request, const json_t *job, cons
 {
     const int64_t since_ms = *(const int64_t *)context;
     json_t *rows = json_array();
-    history_add_firings(request, result_string(job, "id"), job, (struct history_range){since_ms, OPTION_ABSENT, nullptr},
-                        rows);
+    history_add_firings(request, result_string(job, "id"), job,
+                        (struct history_range){since_ms, OPTION_ABSENT, nullptr}, rows);
     if (json_array_size(rows) == 0) {
         history_add_runs(request, result_string(job, "id"), rows);
     }

@@ -17,16 +17,11 @@ enum { PIPED_COLUMNS = 9 };
 /* ---- the list ---- */
 
 static const struct show_field list_fields[] = {
-    {"HOST", "name", SHOW_TEXT, false},
-    {"STATE", "state", SHOW_OUTCOME, false},
-    {"DRAINED", "drained", SHOW_FLAG, false},
-    {"VERSION", "version", SHOW_TEXT, true},
-    {"JOBS", "job_count", SHOW_NUMBER, false},
-    {"LAST SEEN", "last_seen_at", SHOW_INSTANT, false},
-    {"RUNNING", "running", SHOW_TEXT, false},
-    {"CANNOT START", "cannot_start", SHOW_TEXT, false},
-    {"AGENTS DOWN", "agents", SHOW_TEXT, false},
-    {"REBOOT", "reboot", SHOW_TEXT, false},
+    {"HOST", "name", SHOW_TEXT, false},          {"STATE", "state", SHOW_OUTCOME, false},
+    {"DRAINED", "drained", SHOW_FLAG, false},    {"VERSION", "version", SHOW_TEXT, true},
+    {"JOBS", "job_count", SHOW_NUMBER, false},   {"LAST SEEN", "last_seen_at", SHOW_INSTANT, false},
+    {"RUNNING", "running", SHOW_TEXT, false},    {"CANNOT START", "cannot_start", SHOW_TEXT, false},
+    {"AGENTS DOWN", "agents", SHOW_TEXT, false}, {"REBOOT", "reboot", SHOW_TEXT, false},
     {nullptr, nullptr, SHOW_TEXT, false},
 };
 
@@ -89,7 +84,7 @@ static void state_add_rejection(json_t *summary, const json_t *host)
         const json_t *agent = json_array_get(agents, i);
         const char *note = json_object_get(agent, "rejected") != nullptr     ? "file rejected"
                            : json_object_get(agent, "over_limit") != nullptr ? "over limit"
-                                                                          : nullptr;
+                                                                             : nullptr;
         if (note != nullptr) {
             json_object_set_new(summary, "state", json_sprintf("%s, %s", result_string(host, "state"), note));
             return;
@@ -119,8 +114,9 @@ static void list_print(struct pages *pages, const char *prefix)
 {
     const struct list_layout layout = {
         .fields = list_fields,
-        .none = prefix != nullptr ? "no agent has such a job: start one, or remove the job with baton schedule rm --purge"
-                               : "no agent has reported; hosts that only use baton run or a library are not listed",
+        .none = prefix != nullptr
+                    ? "no agent has such a job: start one, or remove the job with baton schedule rm --purge"
+                    : "no agent has reported; hosts that only use baton run or a library are not listed",
         .base_columns = PIPED_COLUMNS,
         .summarize = host_summary};
     struct request *request = pages->request;

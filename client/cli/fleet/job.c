@@ -29,8 +29,9 @@ static const struct part host[] = {{"", "name", SHOW_TEXT, ""},
 static const struct part freeze[] = {
     {"", "reason", SHOW_TEXT, ""}, {"until ", "expires_at", SHOW_ZONED, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part whole_pause[] = {
-    {"from ", "starts_at", SHOW_ZONED, ""}, {"until ", "expires_at", SHOW_ZONED, ""}, {"for ", "scope", SHOW_TEXT, ""},
-    {"by ", "actor", SHOW_TEXT, ""},        {"", "reason", SHOW_REMARK, ""},          {nullptr, nullptr, SHOW_TEXT, nullptr}};
+    {"from ", "starts_at", SHOW_ZONED, ""}, {"until ", "expires_at", SHOW_ZONED, ""},
+    {"for ", "scope", SHOW_TEXT, ""},       {"by ", "actor", SHOW_TEXT, ""},
+    {"", "reason", SHOW_REMARK, ""},        {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part problem[] = {{"", "at", SHOW_INSTANT, ""},
                                       {"", "state", SHOW_TEXT, ""},
                                       {"", "reason", SHOW_CAUSE, ""},

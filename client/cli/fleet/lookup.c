@@ -76,7 +76,8 @@ json_t *lookup_call(struct request *request, const struct collection *collection
 
 json_t *lookup_peek_job(const struct request *request, const char *id)
 {
-    return request->code == 0 ? request_peek(request->client, request_path(collection_jobs.item_path, id, "")) : nullptr;
+    return request->code == 0 ? request_peek(request->client, request_path(collection_jobs.item_path, id, ""))
+                              : nullptr;
 }
 
 json_t *lookup_poll(struct request *request, char *path, long delay_ms)

@@ -26,9 +26,9 @@ static const struct show_field fields[] = {
 static json_t *firing_with_note(const struct output *output, json_t *firing)
 {
     static const struct part parts[] = {
-        {"", "pause", SHOW_TEXT, ""},         {"halted by ", "halted_by", SHOW_TEXT, ""},
-        {"on ", "hosts", SHOW_TEXT, " host"}, {"", "round_duration_ms", SHOW_TIME, " in all"},
-        {"meets ", "meets", SHOW_WORDS, ""},  {"then ", "unlisted", SHOW_PLURAL, " more"},
+        {"", "pause", SHOW_TEXT, ""},          {"halted by ", "halted_by", SHOW_TEXT, ""},
+        {"on ", "hosts", SHOW_TEXT, " host"},  {"", "round_duration_ms", SHOW_TIME, " in all"},
+        {"meets ", "meets", SHOW_WORDS, ""},   {"then ", "unlisted", SHOW_PLURAL, " more"},
         {nullptr, nullptr, SHOW_TEXT, nullptr}};
     char note[2048];
     json_object_set_new(firing, "pause", json_string(field_flag(firing, "paused") ? "paused" : ""));

@@ -319,8 +319,8 @@ void fleet_warn_if_all_stay_paused(struct request *request)
 static void job_resume(struct request *request, const char *id, bool is_halt, const char *without)
 {
     int64_t count = without != nullptr ? halt_leave_out(request, without)
-                    : is_halt       ? halt_end_all(request)
-                                    : pauses_end(request, id);
+                    : is_halt          ? halt_end_all(request)
+                                       : pauses_end(request, id);
     if (request->code != 0) {
         return;
     }
@@ -411,10 +411,8 @@ int fleet_resume(int argc, char **argv)
 static void job_stop(struct request *request, const char *id, const json_t *body)
 {
     static const struct show_field fields[] = {
-        {"STOPPED ON", "holder", SHOW_TEXT, false},
-        {"TOKEN", "token", SHOW_NUMBER, false},
-        {"AFTER", "duration_ms", SHOW_TIME, false},
-        {"OCCURRENCE", "occurrence", SHOW_TEXT, true},
+        {"STOPPED ON", "holder", SHOW_TEXT, false}, {"TOKEN", "token", SHOW_NUMBER, false},
+        {"AFTER", "duration_ms", SHOW_TIME, false}, {"OCCURRENCE", "occurrence", SHOW_TEXT, true},
         {nullptr, nullptr, SHOW_TEXT, false},
     };
     char *path = request_path("/schedules/", id, "/stop");

@@ -3,7 +3,6 @@
 #ifndef BATON_CLI_FLEET_PERIOD_H
 #define BATON_CLI_FLEET_PERIOD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define PERIOD_UNTIL_HELP                                                                                              \

@@ -160,11 +160,13 @@ static void describe_result(const json_t *row, char *text, size_t size)
 
 static json_t *row_summary(const struct output *output, json_t *row)
 {
-    static const struct part parts[] = {
-        {"", "why", SHOW_TEXT, ""},          {"outlived its lock and took ", "took", SHOW_TEXT, ""},
-        {"", "halts", SHOW_KEY, " the job"}, {"agent ", "agent", SHOW_TEXT, ""},
-        {"", "drained", SHOW_KEY, ""},       {"", "paused", SHOW_KEY, ""},
-        {nullptr, nullptr, SHOW_TEXT, nullptr}};
+    static const struct part parts[] = {{"", "why", SHOW_TEXT, ""},
+                                        {"outlived its lock and took ", "took", SHOW_TEXT, ""},
+                                        {"", "halts", SHOW_KEY, " the job"},
+                                        {"agent ", "agent", SHOW_TEXT, ""},
+                                        {"", "drained", SHOW_KEY, ""},
+                                        {"", "paused", SHOW_KEY, ""},
+                                        {nullptr, nullptr, SHOW_TEXT, nullptr}};
     char note[NOTE_BYTES];
     json_t *summary = json_copy(row);
     if (result_has_string(row, "agent", "up") || field_flag(row, "rebooting")) {

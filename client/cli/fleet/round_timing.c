@@ -4,7 +4,6 @@
  * pause or drain that holds a host back. At each such moment, every host that is allowed to start does so. */
 #include "cli/fleet/round_timing.h"
 
-#include <stdbool.h>
 #include <sys/param.h>
 
 /* The state of the simulation at one moment. */

@@ -164,7 +164,8 @@ static void other_add(struct table *table, const struct output *output, json_t *
 {
     static const struct part holder[] = {
         {"running on ", "holder", SHOW_TEXT, ""}, {"", "phase", SHOW_TEXT, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
-    static const struct part unreported[] = {{"", "unreported", SHOW_UNREPORTED, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
+    static const struct part unreported[] = {{"", "unreported", SHOW_UNREPORTED, ""},
+                                             {nullptr, nullptr, SHOW_TEXT, nullptr}};
     static const struct part freeze[] = {{"", "reason", SHOW_REMARK, ""},
                                          {"by ", "actor", SHOW_TEXT, ""},
                                          {"until ", "expires_at", SHOW_ZONED, ""},

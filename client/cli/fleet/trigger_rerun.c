@@ -144,7 +144,8 @@ json_t *trigger_find_original(struct request *request, const char *text)
     }
     period_warn_of_zone(text);
     json_t *job = lookup_call(request, &collection_jobs, "GET", "", nullptr);
-    json_t *ledger = job != nullptr ? rolling_firings(request, request->arguments.list[0], OPTION_ABSENT, false) : nullptr;
+    json_t *ledger =
+        job != nullptr ? rolling_firings(request, request->arguments.list[0], OPTION_ABSENT, false) : nullptr;
     json_t *instant =
         ledger != nullptr ? original_find(request, text, span, job, json_object_get(ledger, "firings")) : nullptr;
     json_decref(ledger);

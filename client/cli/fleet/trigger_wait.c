@@ -106,7 +106,8 @@ static bool is_under_way(const json_t *firing, bool is_round)
 static json_t *find_missed_share(const json_t *trigger)
 {
     const json_t *hosts = json_object_get(trigger, "hosts");
-    json_t *name = result_has_string(trigger, "state", "missed") ? json_object_get(trigger, "shares_run_with") : nullptr;
+    json_t *name =
+        result_has_string(trigger, "state", "missed") ? json_object_get(trigger, "shares_run_with") : nullptr;
     for (size_t i = 0; i < json_array_size(hosts) && name == nullptr; i++) {
         name = find_missed_share(json_array_get(hosts, i));
     }
@@ -142,8 +143,8 @@ static bool round_is_decided(const struct request *request, const json_t *round)
         return false;
     }
     bool is_waiting = field_number(round, "waiting") > 0 || host_blocked(round) != nullptr;
-    json_t *job =
-        is_waiting && field_number(round, "failed") > 0 ? lookup_peek_job(request, request->arguments.list[0]) : nullptr;
+    json_t *job = is_waiting && field_number(round, "failed") > 0 ? lookup_peek_job(request, request->arguments.list[0])
+                                                                  : nullptr;
     bool is_halted = status_item_warn_of_halt(job, "the round is");
     json_decref(job);
     return !is_waiting || is_halted;

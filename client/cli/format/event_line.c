@@ -45,15 +45,12 @@ static const struct part firing[] = {{"", "reason", SHOW_CAUSE, ""},
                                      {"exit code ", "exit_code", SHOW_NUMBER, ""},
                                      {"message: ", "message", SHOW_TEXT, ""},
                                      {nullptr, nullptr, SHOW_TEXT, nullptr}};
-static const struct part timetable[] = {{"removed: ", "deleted", SHOW_FLAG, ""},
-                                        {"", "cron", SHOW_TEXT, ""},
-                                        {"@every ", "every_ms", SHOW_DURATION, ""},
-                                        {"", "timezone", SHOW_TEXT, ""},
-                                        {"window ", "window_ms", SHOW_DURATION, ""},
-                                        {"", "max_attempts", SHOW_PLURAL, " attempts"},
-                                        {"enforced: ", "enforced", SHOW_FLAG, ""},
-                                        {"unused: ", "unused", SHOW_FLAG, ""},
-                                        {nullptr, nullptr, SHOW_TEXT, nullptr}};
+static const struct part timetable[] = {
+    {"removed: ", "deleted", SHOW_FLAG, ""},     {"", "cron", SHOW_TEXT, ""},
+    {"@every ", "every_ms", SHOW_DURATION, ""},  {"", "timezone", SHOW_TEXT, ""},
+    {"window ", "window_ms", SHOW_DURATION, ""}, {"", "max_attempts", SHOW_PLURAL, " attempts"},
+    {"enforced: ", "enforced", SHOW_FLAG, ""},   {"unused: ", "unused", SHOW_FLAG, ""},
+    {nullptr, nullptr, SHOW_TEXT, nullptr}};
 static const struct part mismatch[] = {{"", "kind", SHOW_TEXT, ""},
                                        {"by ", "holder", SHOW_TEXT, ""},
                                        {"occurrence ", "occurrence", SHOW_TEXT, ""},
@@ -178,7 +175,9 @@ void event_line_print(const struct output *output, const char *name, const json_
     }
     cell(output, when, TABLE_FAINT, 19);
     cell(output, name, kind != nullptr && !show_is_skipped(data) ? kind->colour : TABLE_PLAIN, 9);
-    cell(output, kind != nullptr && kind->subject != nullptr ? json_string_value(json_object_get(data, kind->subject)) : nullptr,
+    cell(output,
+         kind != nullptr && kind->subject != nullptr ? json_string_value(json_object_get(data, kind->subject))
+                                                     : nullptr,
          TABLE_PLAIN, 16);
     cell(output, rest, TABLE_PLAIN, 0);
 }

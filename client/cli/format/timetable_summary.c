@@ -82,8 +82,9 @@ static void flatten_array(json_t *summary, const char *key)
 
 json_t *timetable_summary(const struct output *output, json_t *timetable)
 {
-    static const struct part expression[] = {
-        {"", "cron", SHOW_TEXT, ""}, {"@every ", "every_ms", SHOW_DURATION, ""}, {nullptr, nullptr, SHOW_TEXT, nullptr}};
+    static const struct part expression[] = {{"", "cron", SHOW_TEXT, ""},
+                                             {"@every ", "every_ms", SHOW_DURATION, ""},
+                                             {nullptr, nullptr, SHOW_TEXT, nullptr}};
     static const struct part firing[] = {{"", "state", SHOW_OUTCOME, ""},      {"", "reason", SHOW_CODE, ""},
                                          {"", "planned_at", SHOW_INSTANT, ""}, {"", "count", SHOW_PLURAL, " firings"},
                                          {"on ", "holder", SHOW_TEXT, ""},     {nullptr, nullptr, SHOW_TEXT, nullptr}};

@@ -439,7 +439,7 @@ int schedule_set(int argc, char **argv)
 {
     struct request request;
     struct policy_options policy = {OPTION_ABSENT, OPTION_ABSENT, OPTION_ABSENT, OPTION_ABSENT, OPTION_ABSENT,
-                                    OPTION_ABSENT, OPTION_ABSENT, nullptr,          nullptr};
+                                    OPTION_ABSENT, OPTION_ABSENT, nullptr,       nullptr};
     struct timetable_options timetable = {
         .window_ms = OPTION_ABSENT, .retry_delay_ms = OPTION_ABSENT, .attempts = OPTION_ABSENT};
     const struct option_entry options[] = {

@@ -46,7 +46,6 @@
 #define BATON_RUN_FIRING_FIRING_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/moment.h"

@@ -2,8 +2,6 @@
 #ifndef BATON_RUN_FIRING_REFUSAL_H
 #define BATON_RUN_FIRING_REFUSAL_H
 
-#include <stdbool.h>
-
 #include "baton.h"
 
 enum refusal_kind {

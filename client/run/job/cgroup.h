@@ -7,7 +7,6 @@
 #define BATON_RUN_JOB_CGROUP_H
 
 #include <limits.h>
-#include <stdbool.h>
 
 #define CGROUP_NAME_PREFIX "baton-%ld-" /* %ld is the pid of the process that calls `cgroup_open` */
 

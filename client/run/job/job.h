@@ -30,7 +30,6 @@
 #define BATON_RUN_JOB_JOB_H
 
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "run/job/user.h"

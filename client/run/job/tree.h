@@ -10,7 +10,6 @@
 #ifndef BATON_RUN_JOB_TREE_H
 #define BATON_RUN_JOB_TREE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

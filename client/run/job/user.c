@@ -115,7 +115,8 @@ struct user *user_open(const char *name, char *why, size_t why_size)
                               .name = strdup(account->pw_name),
                               .home = strdup(account->pw_dir)};
     }
-    if (user == nullptr || user->name == nullptr || user->home == nullptr || !(is_caller ? groups_inherit : groups_load)(user)) {
+    if (user == nullptr || user->name == nullptr || user->home == nullptr ||
+        !(is_caller ? groups_inherit : groups_load)(user)) {
         explain_lookup(name, why, why_size);
         user_close(user);
         return nullptr;

@@ -5,7 +5,6 @@
 #ifndef BATON_RUN_JOB_USER_H
 #define BATON_RUN_JOB_USER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/stat.h>
 #include <sys/types.h>

@@ -11,7 +11,6 @@
 #ifndef BATON_RUN_OUTPUT_ARCHIVE_H
 #define BATON_RUN_OUTPUT_ARCHIVE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "baton.h"

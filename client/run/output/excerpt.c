@@ -91,8 +91,8 @@ bool excerpt_is_plain_setting(const char *variable)
 
 static void mark_text(struct source *source, const char *text, size_t len)
 {
-    for (const char *at = source->bytes; len >= EXCERPT_SECRET_BYTES_MIN && (at = find(source, at, text, len)) != nullptr;
-         at += len) {
+    for (const char *at = source->bytes;
+         len >= EXCERPT_SECRET_BYTES_MIN && (at = find(source, at, text, len)) != nullptr; at += len) {
         mark(source, at, at + len);
     }
 }

@@ -11,7 +11,6 @@
 #ifndef BATON_RUN_OUTPUT_RELAY_H
 #define BATON_RUN_OUTPUT_RELAY_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/types.h>
 

@@ -7,7 +7,6 @@
 #ifndef BATON_RUN_OUTPUT_SCREEN_H
 #define BATON_RUN_OUTPUT_SCREEN_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

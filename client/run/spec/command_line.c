@@ -21,7 +21,7 @@ static const char *option_of(const struct key *key)
  * which shell completion takes the words that it offers. */
 static void describe(const struct key *key, struct spec_option *option)
 {
-    const char *placeholder = key->placeholder != nullptr    ? key->placeholder
+    const char *placeholder = key->placeholder != nullptr ? key->placeholder
                               : key->type == KEY_DURATION ? "DUR"
                               : key->type == KEY_COMMAND  ? "LINE"
                                                           : "N";

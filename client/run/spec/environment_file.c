@@ -212,7 +212,8 @@ bool environment_file_read(struct environment_file *file, const char *path, cons
     }
     struct environment_file loaded = {0};
     struct user *account = owner != nullptr ? user_open(owner, loaded.message, sizeof loaded.message) : nullptr;
-    const struct source source = {.path = path, .user = owner != nullptr ? account : user, .is_users_own = owner != nullptr};
+    const struct source source = {
+        .path = path, .user = owner != nullptr ? account : user, .is_users_own = owner != nullptr};
     bool is_read = (owner == nullptr || account != nullptr) && load(&loaded, &source);
     user_close(account);
     file->variables = loaded.variables;

@@ -69,7 +69,8 @@ static const char *find_fault(const struct parser *parser, const struct environm
     }
     /* If a later line has quotes too, its opening quote closes this value, and text follows. */
     const char *next_line = strchr(line->value, '\n');
-    if (line->lacks_quote || (next_line != nullptr && strchr(next_line, '=') != nullptr && findings->has_shell_syntax)) {
+    if (line->lacks_quote ||
+        (next_line != nullptr && strchr(next_line, '=') != nullptr && findings->has_shell_syntax)) {
         return "lacks a closing quote";
     }
     if ((line->is_exported && findings->has_substitution) || findings->has_command) {

@@ -10,7 +10,6 @@
 #ifndef BATON_RUN_SPEC_KEYS_H
 #define BATON_RUN_SPEC_KEYS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -31,7 +31,8 @@ bool spec_has_checks(const struct spec *spec)
 bool spec_has_default_reboot(const struct spec *spec)
 {
     char *const *words = spec->reboot_command;
-    return words != nullptr && text_is_same(words[0], "systemctl") && text_is_same(words[1], "reboot") && words[2] == nullptr;
+    return words != nullptr && text_is_same(words[0], "systemctl") && text_is_same(words[1], "reboot") &&
+           words[2] == nullptr;
 }
 
 bool spec_is_success(const struct spec *spec, int exit_code)

@@ -5,7 +5,6 @@
 #ifndef BATON_RUN_SPEC_SPEC_H
 #define BATON_RUN_SPEC_SPEC_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "baton.h"

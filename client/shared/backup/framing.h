@@ -7,7 +7,6 @@
 #ifndef BATON_SHARED_BACKUP_FRAMING_H
 #define BATON_SHARED_BACKUP_FRAMING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,7 +8,6 @@
 #define BATON_SHARED_BUNDLE_BUNDLE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* A bundle that has `moved` or `first_ca` is marked as BUNDLE_FORMAT_WITH_CHANGES, so that a program that knows only
  * BUNDLE_FORMAT rejects it. Such a program would ignore `moved`, and mistake a replaced CA for another cluster's. */

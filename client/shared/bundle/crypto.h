@@ -2,7 +2,6 @@
 #ifndef BATON_SHARED_BUNDLE_CRYPTO_H
 #define BATON_SHARED_BUNDLE_CRYPTO_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -64,7 +64,7 @@ static bool identity_generate(struct identity *subject, const struct crypto_requ
     bool is_generated = context != nullptr && certificate != nullptr && EVP_PKEY_keygen_init(context) == 1 &&
                         EVP_PKEY_CTX_set_ec_paramgen_curve_nid(context, NID_X9_62_prime256v1) == 1 &&
                         (request->key != nullptr ? key_import(&subject->key, request->key)
-                                              : EVP_PKEY_keygen(context, &subject->key) == 1) &&
+                                                 : EVP_PKEY_keygen(context, &subject->key) == 1) &&
                         crypto_random(serial + 1, sizeof serial - 1) && X509_set_version(certificate, 2) == 1 &&
                         X509_set_pubkey(certificate, subject->key) == 1 &&
                         ASN1_STRING_set(X509_get_serialNumber(certificate), serial, sizeof serial) == 1 &&

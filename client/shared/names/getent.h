@@ -3,7 +3,6 @@
 #ifndef BATON_SHARED_NAMES_GETENT_H
 #define BATON_SHARED_NAMES_GETENT_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 /* Runs `getent DATABASE KEY`, and returns its output as a stream that the caller closes. Thread-safe. Waits at most 5 s

@@ -51,8 +51,8 @@ static json_t *receiver_describe(struct setup *setup)
                           ? setup_read(setup, setup_path(setup, "webhook"))
                           : nullptr;
     return json_pack("{ss* ss*}", "webhook",
-                     url != nullptr ? setup_format(setup, "%.*s", (int)strcspn(url, "\r\n"), url) : nullptr, "notify_command",
-                     field_get(variables, "BATON_NOTIFY_COMMAND"));
+                     url != nullptr ? setup_format(setup, "%.*s", (int)strcspn(url, "\r\n"), url) : nullptr,
+                     "notify_command", field_get(variables, "BATON_NOTIFY_COMMAND"));
 }
 
 static json_t *node_describe(struct setup *setup)
@@ -81,10 +81,10 @@ static json_t *node_describe(struct setup *setup)
             : json_pack("{ss sO* sO ss ss ss* ss* ss ss so* so}", "first_ca", field_get(record, "cluster"), "ca_serial",
                         json_object_get(record, "ca_serial"), "serial", json_object_get(record, "serial"),
                         "cluster_key", texts[CLUSTER_KEY], "certificate", texts[CERTIFICATE], "moved", moved,
-                        "founders", field_get(settings, "BATON_JOIN") == nullptr ? cluster : nullptr, "endpoints", endpoints,
-                        "entries",
-                        setup_format(setup, "%s,%s,%s", moved != nullptr ? moved : "", recorded != nullptr ? recorded : "",
-                                     cluster),
+                        "founders", field_get(settings, "BATON_JOIN") == nullptr ? cluster : nullptr, "endpoints",
+                        endpoints, "entries",
+                        setup_format(setup, "%s,%s,%s", moved != nullptr ? moved : "",
+                                     recorded != nullptr ? recorded : "", cluster),
                         "receiver", receiver_describe(setup), "tokens", tokens_describe(setup, texts[TOKENS]));
     if (node == nullptr) {
         command_complain("the files in %s are not as setup wrote them: use those of another node", setup->directory);

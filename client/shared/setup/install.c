@@ -96,7 +96,8 @@ static enum file_state file_compare(struct setup *setup, struct setup_file *file
 bool install_token_expires(struct setup *setup, const char *tokens, const char *digest)
 {
     const char *line = tokens != nullptr ? strstr(tokens, digest) : nullptr;
-    return line != nullptr && strstr(setup_format(setup, "%.*s", (int)strcspn(line, "#\n"), line), "expires=") != nullptr;
+    return line != nullptr &&
+           strstr(setup_format(setup, "%.*s", (int)strcspn(line, "#\n"), line), "expires=") != nullptr;
 }
 
 /* Whether the operator's edits to the tokens file would keep a token of an earlier bundle valid, although this bundle
@@ -111,7 +112,8 @@ static bool tokens_keep_revoked(struct setup *setup, const struct setup_file *fi
         }
     }
     const char *kept = file->state == FILE_OUTDATED ? file->appended : setup_read(setup, setup_path(setup, file->name));
-    for (void *at = json_object_iter(issued); kept != nullptr && at != nullptr; at = json_object_iter_next(issued, at)) {
+    for (void *at = json_object_iter(issued); kept != nullptr && at != nullptr;
+         at = json_object_iter_next(issued, at)) {
         const char *digest = json_object_iter_key(at);
         bool lacks_expiry =
             install_token_expires(setup, file->text, digest) && !install_token_expires(setup, kept, digest);
@@ -152,8 +154,8 @@ bool install_changes(const struct setup *setup, const char *name)
 bool install_needs_reload(struct setup *setup, const char *name)
 {
     const struct setup_file *file = install_find(setup, name);
-    return install_changes(setup, name) ||
-           (file != nullptr && file->state != FILE_CONFLICT && field_get(setup_section(setup, "offered"), name) != nullptr);
+    return install_changes(setup, name) || (file != nullptr && file->state != FILE_CONFLICT &&
+                                            field_get(setup_section(setup, "offered"), name) != nullptr);
 }
 
 static bool directory_is_empty(const char *path)
@@ -182,8 +184,10 @@ bool install_directory(struct setup *setup, const char *path, mode_t mode, const
     if (!is_new && errno != EEXIST) {
         return system_fail("create", path);
     }
-    const struct passwd *owner = setup->is_system && user != nullptr && directory_is_empty(path) ? getpwnam(user) : nullptr;
-    return owner == nullptr || chown(path, owner->pw_uid, owner->pw_gid) == 0 || system_fail("change the owner of", path);
+    const struct passwd *owner =
+        setup->is_system && user != nullptr && directory_is_empty(path) ? getpwnam(user) : nullptr;
+    return owner == nullptr || chown(path, owner->pw_uid, owner->pw_gid) == 0 ||
+           system_fail("change the owner of", path);
 }
 
 int install_lock(struct setup *setup, const char *path, mode_t mode)

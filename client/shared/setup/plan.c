@@ -141,12 +141,13 @@ static void plan_notifier(struct setup *setup)
     if (webhook != nullptr) {
         plan_secret(setup, "webhook", webhook, "baton-notify");
     }
-    const char *text = setup_format(setup,
-                                    "# Written by setup. The cluster and the token are in client.env; `baton notify "
-                                    "--help` lists more settings.\n%s%s%s",
-                                    path_line(setup, "BATON_CLIENT_CONFIG", "client.env"),
-                                    path_line(setup, "BATON_NOTIFY_WEBHOOK_FILE", webhook != nullptr ? "webhook" : nullptr),
-                                    env_file_line(setup, "BATON_NOTIFY_COMMAND", command));
+    const char *text =
+        setup_format(setup,
+                     "# Written by setup. The cluster and the token are in client.env; `baton notify "
+                     "--help` lists more settings.\n%s%s%s",
+                     path_line(setup, "BATON_CLIENT_CONFIG", "client.env"),
+                     path_line(setup, "BATON_NOTIFY_WEBHOOK_FILE", webhook != nullptr ? "webhook" : nullptr),
+                     env_file_line(setup, "BATON_NOTIFY_COMMAND", command));
     (void)install_add(setup, "notify.env", text, "baton-notify");
 }
 

@@ -47,7 +47,7 @@ static const char *cluster_fault(struct setup *setup)
     const char *recorded = field_get(setup->old_record, "cluster");
     const char *ca = setup_read(setup, setup_path(setup, "ca.pem"));
     if (recorded != nullptr ? strcmp(recorded, setup_cluster(setup)) != 0
-                         : ca != nullptr && strstr(ca, setup->bundle.ca) == nullptr) {
+                            : ca != nullptr && strstr(ca, setup->bundle.ca) == nullptr) {
         return setup_format(
             setup,
             "%s belongs to another cluster: its CA is not the bundle's. Use a bundle of that "

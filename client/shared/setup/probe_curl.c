@@ -67,7 +67,8 @@ static const char *local_route(struct setup *setup)
     const char *host = probe_bind(setup->self->host, 0) == 0 ? "" : "localhost";
     const char *address = field_get(setup->settings, "BATON_HTTP");
     const char *port = address != nullptr ? strrchr(address, ':') : nullptr;
-    if (port != nullptr && port != address && strncmp(address, "0.0.0.0:", 8) != 0 && strncmp(address, "[::]:", 5) != 0) {
+    if (port != nullptr && port != address && strncmp(address, "0.0.0.0:", 8) != 0 &&
+        strncmp(address, "[::]:", 5) != 0) {
         return setup_format(setup, "::%s", address);
     }
     return setup_format(setup, "::%s%s", host, port != nullptr ? port : ":");
@@ -112,7 +113,8 @@ static const char *response_cause(struct setup *setup, const struct probe *probe
     }
     const char *detail = field_get(probe->body, "detail");
     const char *reason = json_string_value(json_array_get(json_object_get(probe->body, "reasons"), 0));
-    return reason != nullptr ? reason : setup_format(setup, "HTTP %ld %s", probe->status, detail != nullptr ? detail : "");
+    return reason != nullptr ? reason
+                             : setup_format(setup, "HTTP %ld %s", probe->status, detail != nullptr ? detail : "");
 }
 
 static const char *failure_cause(struct setup *setup, const struct trust_failure *failure)
@@ -135,10 +137,12 @@ static struct probe probe_send(struct setup *setup, const char *ca_file, const s
     char *body = system_require(calloc(RESPONSE_BYTES + 1, 1));
     FILE *stream = system_require(fmemopen(body, RESPONSE_BYTES, "w"));
     CURL *easy = system_require(curl_easy_init());
-    struct curl_slist *route = node == setup->self ? system_require(curl_slist_append(nullptr, local_route(setup))) : nullptr;
+    struct curl_slist *route =
+        node == setup->self ? system_require(curl_slist_append(nullptr, local_route(setup))) : nullptr;
     struct curl_slist *headers =
-        token != nullptr ? system_require(curl_slist_append(nullptr, setup_format(setup, "Authorization: Bearer %s", token)))
-                      : nullptr;
+        token != nullptr
+            ? system_require(curl_slist_append(nullptr, setup_format(setup, "Authorization: Bearer %s", token)))
+            : nullptr;
     struct trust_failure failure = {.easy = easy, .detail = detail, .ca_file = ca_file};
     const char *url = setup_format(setup, "%s%s", setup_url(setup, node), path);
     bool is_set = trust_only(easy, failure.ca_file) && curl_easy_setopt(easy, CURLOPT_URL, url) == CURLE_OK &&

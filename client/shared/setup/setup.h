@@ -7,7 +7,6 @@
 #define BATON_SHARED_SETUP_SETUP_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* The file in a node's data directory that records which cluster and node the data belongs to. */
 #define SETUP_DATA_MARK "setup.state"

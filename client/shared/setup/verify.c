@@ -197,9 +197,10 @@ static struct verdict node_look(struct setup *setup)
     }
     bool is_renewed = install_find(setup, "node.pem")->state == FILE_OUTDATED;
     const char *absent = absent_peers(setup);
-    return verdict_of(EXIT_DONE, setup_format(setup, "%s is up%s; the cluster is ready%s%s", name,
-                                              is_renewed ? " and serves the new certificate" : "",
-                                              absent != nullptr ? "; waiting for " : "", absent != nullptr ? absent : ""));
+    return verdict_of(EXIT_DONE,
+                      setup_format(setup, "%s is up%s; the cluster is ready%s%s", name,
+                                   is_renewed ? " and serves the new certificate" : "",
+                                   absent != nullptr ? "; waiting for " : "", absent != nullptr ? absent : ""));
 }
 
 int verify_node(struct setup *setup)

@@ -5,7 +5,6 @@
 #ifndef BATON_SHARED_SYSTEM_ENVIRONMENT_SYNTAX_H
 #define BATON_SHARED_SYSTEM_ENVIRONMENT_SYNTAX_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The parts of a value that a shell or a dotenv library would read differently. */

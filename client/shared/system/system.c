@@ -160,8 +160,9 @@ int system_run_with(const char *const *argv, const char *variable, FILE *output)
     pid_t child;
     int status = 0;
     int error = output != nullptr ? posix_spawn_file_actions_adddup2(&actions, fileno(output), STDOUT_FILENO)
-                               : posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
-    bool has_run = error == 0 && posix_spawnp(&child, argv[0], &actions, nullptr, (char *const *)argv, environment) == 0 &&
+                                  : posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
+    bool has_run = error == 0 &&
+                   posix_spawnp(&child, argv[0], &actions, nullptr, (char *const *)argv, environment) == 0 &&
                    waitpid(child, &status, 0) == child;
     (void)posix_spawn_file_actions_destroy(&actions);
     return has_run && WIFEXITED(status) ? WEXITSTATUS(status) : EXIT_OUTPUT;

@@ -3,7 +3,6 @@
 #ifndef BATON_SHARED_SYSTEM_SYSTEM_H
 #define BATON_SHARED_SYSTEM_SYSTEM_H
 
-#include <stdbool.h>
 #include <stdio.h>
 #include <sys/stat.h>
 

@@ -6,7 +6,6 @@
 #ifndef BATON_SHARED_SYSTEM_TEXT_H
 #define BATON_SHARED_SYSTEM_TEXT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>

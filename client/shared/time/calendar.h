@@ -2,7 +2,6 @@
 #ifndef BATON_SHARED_TIME_CALENDAR_H
 #define BATON_SHARED_TIME_CALENDAR_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { CALENDAR_DAY_S = 86400 };

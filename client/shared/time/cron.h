@@ -31,7 +31,6 @@
 #ifndef BATON_SHARED_TIME_CRON_H
 #define BATON_SHARED_TIME_CRON_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -3,7 +3,6 @@
 #ifndef BATON_SHARED_TIME_CRON_DAYS_H
 #define BATON_SHARED_TIME_CRON_DAYS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "shared/time/cron.h"

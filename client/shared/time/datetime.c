@@ -37,7 +37,8 @@ static const char *read_date(const char *text, struct date *date)
     text = read_one_of(read_number(text, 2, 12, &date->month), "-");
     text = read_number(text, 2, 31, &date->day);
     date->year = year;
-    return text != nullptr && date->month > 0 && date->day > 0 && date->day <= calendar_month_length(*date) ? text : nullptr;
+    return text != nullptr && date->month > 0 && date->day > 0 && date->day <= calendar_month_length(*date) ? text
+                                                                                                            : nullptr;
 }
 
 /* Reads H:MM, HH:MM or HH:MM:SS as seconds since midnight. */
@@ -163,7 +164,8 @@ static bool typed_parse(const char *text, int64_t now_s, struct typed *typed)
     struct date date;
     const char *rest = read_date(text, &date);
     rest = rest != nullptr ? rest : read_relative_date(text, now_s, &date);
-    *typed = (struct typed){.has_date = rest != nullptr, .day = rest != nullptr ? calendar_days(date) : 0, .weekday = -1};
+    *typed =
+        (struct typed){.has_date = rest != nullptr, .day = rest != nullptr ? calendar_days(date) : 0, .weekday = -1};
     rest = rest != nullptr ? rest : read_weekday(text, &typed->weekday);
     typed->has_time = rest == nullptr || *rest != 0;
     if (typed->has_time) {

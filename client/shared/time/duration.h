@@ -4,7 +4,6 @@
 #ifndef BATON_SHARED_TIME_DURATION_H
 #define BATON_SHARED_TIME_DURATION_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -153,7 +153,7 @@ bool timetable_parse(const char *text, struct timetable *timetable, char zone_na
     }
     const char *period = after(text, "@every");
     return period != nullptr ? timetable_parse_every(period, timetable, why, why_size)
-                          : cron_parse(text, &timetable->cron, why, why_size);
+                             : cron_parse(text, &timetable->cron, why, why_size);
 }
 
 size_t timetable_split(const struct timetable *timetable, struct timetable parts[TIMETABLE_PARTS])

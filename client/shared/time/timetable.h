@@ -7,7 +7,6 @@
 #ifndef BATON_SHARED_TIME_TIMETABLE_H
 #define BATON_SHARED_TIME_TIMETABLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

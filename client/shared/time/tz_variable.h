@@ -3,7 +3,6 @@
 #ifndef BATON_SHARED_TIME_TZ_VARIABLE_H
 #define BATON_SHARED_TIME_TZ_VARIABLE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* True if TZ is unset or empty, or is a zone's exact name, a zone file, a POSIX rule or a name of UTC. */

@@ -3,7 +3,6 @@
 #ifndef BATON_SHARED_TIME_ZONE_H
 #define BATON_SHARED_TIME_ZONE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -2,7 +2,6 @@
 #ifndef BATON_SHARED_TIME_ZONE_FILE_H
 #define BATON_SHARED_TIME_ZONE_FILE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

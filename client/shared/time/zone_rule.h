@@ -3,7 +3,6 @@
 #ifndef BATON_SHARED_TIME_ZONE_RULE_H
 #define BATON_SHARED_TIME_ZONE_RULE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The day and time of one yearly clock change. */

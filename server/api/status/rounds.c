@@ -81,7 +81,7 @@ static void describe_note(const struct round_note *note, struct buffer *text)
 {
     const struct slice host = name_copy_get(&note->host);
     const char *reason = reason_words[note->reason] != nullptr ? reason_words[note->reason]
-                                                            : firing_shown_reason(note->reason, note->ttl_refusal);
+                                                               : firing_shown_reason(note->reason, note->ttl_refusal);
     buffer_printf(text, "%.*s ", SLICE_PRINT(host));
     if (note->step != TURN_PLAIN) {
         describe_step(note, text);

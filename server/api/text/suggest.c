@@ -32,7 +32,8 @@ static bool is_in_milliseconds(const char *name)
  * "ttl". Both must have at least MIN_PART_BYTES bytes. */
 static bool is_part(const char *a, const char *b)
 {
-    return strlen(a) >= MIN_PART_BYTES && strlen(b) >= MIN_PART_BYTES && (strstr(a, b) != nullptr || strstr(b, a) != nullptr);
+    return strlen(a) >= MIN_PART_BYTES && strlen(b) >= MIN_PART_BYTES &&
+           (strstr(a, b) != nullptr || strstr(b, a) != nullptr);
 }
 
 /* Returns how far `typed`, which must already be folded, is from the known `name`. Returns SIZE_MAX if the two are too

@@ -362,7 +362,7 @@ void acquire_show(struct acquisition *acquisition, struct outcome *outcome)
     case OUTCOME_FROZEN:
         outcome->has_freeze = true;
         outcome->freeze = acquisition->freeze != nullptr ? freeze_view_of(table, acquisition->freeze)
-                                                      : planned_pause_view(table, acquisition->pause);
+                                                         : planned_pause_view(table, acquisition->pause);
         break;
     case OUTCOME_DRAINED:
         outcome->has_freeze = true;

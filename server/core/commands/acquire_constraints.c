@@ -275,7 +275,8 @@ void acquire_show_full_job(const struct acquisition *acquisition, struct outcome
         }
     }
     struct pool_cursor at = pool_seek(table, pool_of(POOL_GRANT, job), 0);
-    for (const struct pool_mark *mark; outcome->n_holders < LIMIT_GROUP_HOLDERS && (mark = pool_next(&at)) != nullptr;) {
+    for (const struct pool_mark *mark;
+         outcome->n_holders < LIMIT_GROUP_HOLDERS && (mark = pool_next(&at)) != nullptr;) {
         schedule_unpack(table_schedule_at(table, mark->entry->slot), &table->other);
         outcome_add_group_holder(outcome, table, mark->value);
     }

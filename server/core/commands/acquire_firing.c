@@ -76,7 +76,8 @@ static bool acquire_refuses_doubt(struct acquisition *acquisition)
 static bool acquire_refuses_joined(struct acquisition *acquisition)
 {
     struct schedule_draft *draft = acquisition->draft;
-    for (const struct firing_image *other = nullptr; (other = joined_next(draft, &acquisition->key, other)) != nullptr;) {
+    for (const struct firing_image *other = nullptr;
+         (other = joined_next(draft, &acquisition->key, other)) != nullptr;) {
         if (other->state == FIRING_SUCCEEDED) {
             acquisition->run = draft_find_run(draft, other->token);
             return refuse(acquisition, OUTCOME_OCCURRENCE_DONE);

@@ -123,7 +123,8 @@ static bool heartbeat_admit(const struct lock_table *table, struct heartbeat *he
         heartbeat->is_failed_start = true;
         heartbeat->state = agent->image.state;
     }
-    if (agent != nullptr && slice_is_present(command->prefixes) && !job_list_is_covered(agent->list, command->prefixes)) {
+    if (agent != nullptr && slice_is_present(command->prefixes) &&
+        !job_list_is_covered(agent->list, command->prefixes)) {
         outcome->code = OUTCOME_FORBIDDEN;
     } else if (command->revision != 0) {
         /* A short heartbeat does not bring a stopped agent back up, since it may have been sent before the stop and
@@ -208,7 +209,7 @@ static bool report_fits(const struct lock_table *table, bool no_growth, const st
         n_freed = before->list->n_jobs;
     }
     bool collides = list != nullptr && !(slice_equal(list->image.jobs, jobs) &&
-                                      slice_equal(list->image.definitions, reported.definitions));
+                                         slice_equal(list->image.definitions, reported.definitions));
     if (collides) {
         outcome->field = "jobs";
     } else if (n_added > n_freed) {

@@ -102,7 +102,8 @@ static bool node_is_on(const struct lock_table *table, struct slice node, enum p
 {
     const struct slice boot_id = counted_boot_id(table, node, placement);
     struct ordered_cursor at = agents_seek(table, host);
-    for (const struct table_agent *agent; slice_is_present(boot_id) && (agent = agents_next_of(&at, host)) != nullptr;) {
+    for (const struct table_agent *agent;
+         slice_is_present(boot_id) && (agent = agents_next_of(&at, host)) != nullptr;) {
         if (slice_equal(agent->image.boot_id, boot_id)) {
             return true;
         }

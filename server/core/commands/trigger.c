@@ -214,7 +214,8 @@ static void check_targets(struct lock_table *table, bool no_growth, const struct
     bool is_rolling = false;
     bool is_selective = command->is_for_remaining || command->has_seen;
     for (struct targets all = {.walk = targets->walk}; next_target(table, &all) != nullptr;) {
-        const struct firing_image *copy = outcome->repeated && !is_selective ? nullptr : find_by_key(&table->draft, key);
+        const struct firing_image *copy =
+            outcome->repeated && !is_selective ? nullptr : find_by_key(&table->draft, key);
         bool is_target = (targets->round.planned_s == 0 || is_remaining(table, &targets->round)) &&
                          find_cover(&table->draft, command) == nullptr;
         has_timetable = true;

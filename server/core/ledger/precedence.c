@@ -2,8 +2,6 @@
  * reason (see precedence.h). */
 #include "core/ledger/precedence.h"
 
-#include <assert.h>
-
 #define REASON(name) (1u << FIRING_REASON_##name)
 #define ANY_REASON   UINT32_MAX
 static_assert(FIRING_REASONS <= 32, "a set of reasons has one bit for each");

@@ -37,7 +37,7 @@ static struct constraints constraints_in_force(const struct lock_table *table, s
     static const struct constraints none = {0};
     const struct pool_entry *entry = pools_find(table, id);
     return entry != nullptr ? job_constraints(table, entry->job, &entry->rolling.constraints)
-                         : job_constraints(table, id, &none);
+                            : job_constraints(table, id, &none);
 }
 
 /* Whether the schedule `id` runs on the host that the participant `turn` has rebooted, or waits for that host. A
@@ -46,7 +46,8 @@ static bool schedule_awaits_host(const struct lock_table *table, struct slice id
                                  unsigned generations)
 {
     const struct pool_entry *entry = pools_find(table, id);
-    const struct pool_entry *participant = pools_find_participant(table, entry != nullptr ? entry->job : id, turn->host);
+    const struct pool_entry *participant =
+        pools_find_participant(table, entry != nullptr ? entry->job : id, turn->host);
     struct constraints in_force = constraints_in_force(table, id);
     bool is_participant = participant != nullptr && participant->rolling.participation != PARTICIPATION_NONE;
     bool shares_group =

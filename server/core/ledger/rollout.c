@@ -59,8 +59,9 @@ static bool has_participant_without_record(const struct lock_table *table, struc
 uint64_t rollout_wait_ms(const struct lock_table *table, const struct turn *turn)
 {
     const struct pool_entry *first = find_first_participant(table);
-    bool waits = first != nullptr && ((turn_is_planned(turn) && has_participant_without_record(table, first->job, turn)) ||
-                                   has_host_without_job(table, first->job));
+    bool waits =
+        first != nullptr && ((turn_is_planned(turn) && has_participant_without_record(table, first->job, turn)) ||
+                             has_host_without_job(table, first->job));
     return waits ? (uint64_t)(first->rolling.joined_wall_ms + ROLLOUT_MS - table->numbers.wall_ms) : 0;
 }
 

@@ -372,7 +372,8 @@ const struct firing_image *firing_granted_elsewhere(struct schedule_draft *draft
 {
     size_t position =
         is_named_by_service ? local_time_find_superseding(draft, facts, true) : find_twin(draft, key, facts);
-    return position != LEDGER_NONE && firing_is_granted(&draft->firings[position]) ? &draft->firings[position] : nullptr;
+    return position != LEDGER_NONE && firing_is_granted(&draft->firings[position]) ? &draft->firings[position]
+                                                                                   : nullptr;
 }
 
 const struct firing_image *firing_waiting_trigger(const struct lock_table *table, bool knows_reruns)

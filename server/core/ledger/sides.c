@@ -11,8 +11,9 @@
 /* The turns of a rolling job are exempt, because each host runs its own. A trigger is not a firing of any timetable. */
 static bool rules_apply(const struct lock_table *table, const struct acquire_command *acquire)
 {
-    return acquire != nullptr && table->numbers.rules_version >= RULES_VERSION_SIDES && table->draft.image.has_timetable &&
-           !schedule_has_job(&table->draft.image) && !slice_is_present(acquire->constraints.job) &&
+    return acquire != nullptr && table->numbers.rules_version >= RULES_VERSION_SIDES &&
+           table->draft.image.has_timetable && !schedule_has_job(&table->draft.image) &&
+           !slice_is_present(acquire->constraints.job) &&
            !slice_begins(acquire->occurrence, slice_of(FIRING_TRIGGER_PREFIX));
 }
 

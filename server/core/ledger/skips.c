@@ -21,7 +21,8 @@ struct skip {
 
 bool skips_cover_round(const struct lock_table *table, uint64_t round)
 {
-    return pool_first(table, (struct pool){POOL_SKIPPED, table->draft.image.rolling.constraints.job, round}, 0) != nullptr;
+    return pool_first(table, (struct pool){POOL_SKIPPED, table->draft.image.rolling.constraints.job, round}, 0) !=
+           nullptr;
 }
 
 static struct skip find_skip(const struct lock_table *table, int64_t planned_ms)

@@ -75,9 +75,10 @@ static bool presence_is_sound(const struct timetable_image *timetable)
     if (timetable->info.expected_every_ms == 0 && timetable->expected_wall_ms != 0) {
         return false;
     }
-    return job_info_field_out_of_range(&timetable->info) == nullptr && table_wall_is_sound(timetable->expected_wall_ms) &&
-           timetable->unlisted.len % UNLISTED_BYTES == 0 && timetable->unlisted.len <= DRAFT_UNLISTED_BYTES &&
-           timetable->hostless_wall_ms >= 0 && table_wall_is_sound(timetable->hostless_wall_ms);
+    return job_info_field_out_of_range(&timetable->info) == nullptr &&
+           table_wall_is_sound(timetable->expected_wall_ms) && timetable->unlisted.len % UNLISTED_BYTES == 0 &&
+           timetable->unlisted.len <= DRAFT_UNLISTED_BYTES && timetable->hostless_wall_ms >= 0 &&
+           table_wall_is_sound(timetable->hostless_wall_ms);
 }
 
 static bool cause_is_sound(const struct refusal_note *note)

@@ -151,7 +151,8 @@ static const struct table_handle *find_after(const struct lock_table *table, con
     if (handle != nullptr && slice_equal(schedule_id(table_schedule(table, handle)), query->after_id)) {
         handle = table_next(&at);
     }
-    return handle != nullptr && slice_begins(schedule_id(table_schedule(table, handle)), query->prefix) ? handle : nullptr;
+    return handle != nullptr && slice_begins(schedule_id(table_schedule(table, handle)), query->prefix) ? handle
+                                                                                                        : nullptr;
 }
 
 bool lock_table_timetable(struct lock_table *table, struct slice schedule_id, struct timetable_view *view)

@@ -6,7 +6,6 @@
 #ifndef BATON_CORE_MODEL_ACTION_H
 #define BATON_CORE_MODEL_ACTION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/slice.h"

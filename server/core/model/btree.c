@@ -13,7 +13,6 @@
  * ascending order has nearly full pages. */
 #include "core/model/btree.h"
 
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -86,7 +85,7 @@ void ordered_close_and_free(struct ordered *set)
 static int compare(const struct ordered *set, const struct target *target, uint64_t value)
 {
     return target->probe != nullptr ? set->order->compare_probe(set->argument, target->probe, value)
-                                 : set->order->compare(set->argument, target->value, value);
+                                    : set->order->compare(set->argument, target->value, value);
 }
 
 /* Returns the position of the first value, from `begin` on, that is not less than the target. `*is_equal` is set to

@@ -10,7 +10,6 @@
 #ifndef BATON_CORE_MODEL_COMMAND_H
 #define BATON_CORE_MODEL_COMMAND_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

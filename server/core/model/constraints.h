@@ -131,10 +131,8 @@ struct rolling_image {
 
 /* An array initializer with the addresses of all slices in a `struct rolling_image`. */
 #define ROLLING_TEXTS(rolling)                                                                                         \
-    {                                                                                                                  \
-        &(rolling)->constraints.job, &(rolling)->constraints.group, &(rolling)->constraints.after,                     \
-            &(rolling)->halt.holder, &(rolling)->halt.group, &(rolling)->pause_group                                   \
-    }
+    {&(rolling)->constraints.job, &(rolling)->constraints.group, &(rolling)->constraints.after,                        \
+     &(rolling)->halt.holder,     &(rolling)->halt.group,        &(rolling)->pause_group}
 size_t rolling_text_bytes(const struct rolling_image *rolling);
 
 /* Returns the participant's fixed or reported stage, or STAGE_LAST if it declares none or has never reported one. */

@@ -10,7 +10,6 @@
 #ifndef BATON_CORE_MODEL_FIRING_H
 #define BATON_CORE_MODEL_FIRING_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

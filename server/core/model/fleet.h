@@ -9,7 +9,6 @@
 #ifndef BATON_CORE_MODEL_FLEET_H
 #define BATON_CORE_MODEL_FLEET_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

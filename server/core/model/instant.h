@@ -4,7 +4,6 @@
 #ifndef BATON_CORE_MODEL_INSTANT_H
 #define BATON_CORE_MODEL_INSTANT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/slice.h"

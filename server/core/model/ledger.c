@@ -61,7 +61,8 @@ size_t ledger_find_instant(struct schedule_draft *draft, int64_t planned_s)
 const struct firing_image *ledger_find_granted(struct schedule_draft *draft, int64_t planned_s)
 {
     size_t position = ledger_find_instant(draft, planned_s);
-    return position != LEDGER_NONE && firing_is_granted(&draft->firings[position]) ? &draft->firings[position] : nullptr;
+    return position != LEDGER_NONE && firing_is_granted(&draft->firings[position]) ? &draft->firings[position]
+                                                                                   : nullptr;
 }
 
 size_t ledger_find_range(struct schedule_draft *draft, int64_t planned_s)

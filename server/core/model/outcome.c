@@ -10,29 +10,27 @@ static const char *const run_names[] = {"running", "succeeded", "failed", "aband
 
 static const char *const step_names[] = {"joining", "joined", "leaving", "removed"};
 
-#define COUNT(array) _Countof(array)
-
 const char *outcome_code_name(enum outcome_code code)
 {
-    CHECK((size_t)code < COUNT(outcome_names));
+    CHECK((size_t)code < _Countof(outcome_names));
     return outcome_names[code];
 }
 
 const char *run_outcome_name(enum run_outcome outcome)
 {
-    CHECK((size_t)outcome < COUNT(run_names));
+    CHECK((size_t)outcome < _Countof(run_names));
     return run_names[outcome];
 }
 
 const char *member_step_name(enum member_step step)
 {
-    CHECK((size_t)step < COUNT(step_names));
+    CHECK((size_t)step < _Countof(step_names));
     return step_names[step];
 }
 
 bool run_outcome_parse(struct slice name, enum run_outcome *outcome)
 {
-    for (size_t i = 0; i < COUNT(run_names); i++) {
+    for (size_t i = 0; i < _Countof(run_names); i++) {
         if (slice_equal(name, slice_of(run_names[i]))) {
             *outcome = (enum run_outcome)i;
             return true;

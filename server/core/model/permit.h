@@ -6,7 +6,6 @@
 #ifndef BATON_CORE_MODEL_PERMIT_H
 #define BATON_CORE_MODEL_PERMIT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "core/model/command.h"

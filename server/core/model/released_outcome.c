@@ -61,8 +61,8 @@ enum obstacle released_obstacle(enum outcome_code code)
 const char *released_blocked_by(enum outcome_code code)
 {
     static const char *const names[OBSTACLES] = {
-        nullptr,       "parallel", "pause",        "halt",   "host_down", "dependency", "parent_skipped", "parent_frozen",
-        "declined", "rerun",    "stage_report", "reboot", "stage",     "order"};
+        nullptr,         "parallel", "pause", "halt",         "host_down", "dependency", "parent_skipped",
+        "parent_frozen", "declined", "rerun", "stage_report", "reboot",    "stage",      "order"};
     return names[released_obstacle(code)];
 }
 

@@ -126,7 +126,8 @@ bool schedule_image_has_grant(const struct schedule_image *image, uint64_t token
 
 struct grant_image *draft_find_grant(struct schedule_draft *draft, uint64_t token)
 {
-    return schedule_image_has_grant(&draft->image, token) ? &draft->grants[grant_position(&draft->image, token)] : nullptr;
+    return schedule_image_has_grant(&draft->image, token) ? &draft->grants[grant_position(&draft->image, token)]
+                                                          : nullptr;
 }
 
 struct grant_image *draft_find_endless(struct schedule_draft *draft, struct slice holder)

@@ -107,8 +107,8 @@ static bool firing_holds_lock(struct schedule_draft *draft, int64_t instant_s, u
         size_t position = ledger_find(draft, &key);
         const struct firing_image *record = position == LEDGER_NONE ? nullptr : &draft->firings[position];
         if (record != nullptr && (record->trigger == 0 ? record->planned_s == instant_s
-                                                    : record->trigger == trigger ||
-                                                          (instant_s != 0 && record->rerun_of_s == instant_s))) {
+                                                       : record->trigger == trigger ||
+                                                             (instant_s != 0 && record->rerun_of_s == instant_s))) {
             return true;
         }
     }

@@ -199,11 +199,12 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
         job_visit_failures(&derivation->table->draft, &own->history, search_check_failure, &search);
     }
     if (own->double_runs.kind != CAUSE_NONE) { /* neither a success nor a new host name ends the acknowledgement */
-        causes_add(causes, own->double_runs.kind == CAUSE_SIDES ? "timetable_outdated" : "runs_twice", slice_of(nullptr),
-                   0);
+        causes_add(causes, own->double_runs.kind == CAUSE_SIDES ? "timetable_outdated" : "runs_twice",
+                   slice_of(nullptr), 0);
     }
     if (own->is_policy_overdue) {
-        causes_add(causes, "overdue", schedule_has_job(image) ? part_host(table) : slice_of(nullptr), search.success_ms);
+        causes_add(causes, "overdue", schedule_has_job(image) ? part_host(table) : slice_of(nullptr),
+                   search.success_ms);
     }
 }
 

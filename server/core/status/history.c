@@ -575,7 +575,8 @@ struct job_history job_derive_history(struct derivation *derivation)
     }
     const struct firing_image *record = &history.problem.view.record;
     const struct run_image *run = schedule_image_find_run(image, record->token);
-    history.problem.is_unreturned = record->reason == FIRING_REASON_UNVERIFIED && run != nullptr && run_is_unreturned(run);
+    history.problem.is_unreturned =
+        record->reason == FIRING_REASON_UNVERIFIED && run != nullptr && run_is_unreturned(run);
     history.problem.may_still_run =
         run != nullptr ? run_may_go_on(derivation->table, run) : job_may_still_run(derivation->table);
     history.problem.blocking_lock = firing_blocking_lock(&derivation->table->draft, record);

@@ -139,7 +139,8 @@ static bool describe_schedule(struct derivation *derivation, struct job_status *
     if (status->n_conflicts == 0) { /* otherwise the timetable in force decides which hosts differ, not the majority */
         job_find_differing(derivation->table, status->id, &status->notes);
     }
-    bool is_drained = schedule_has_job(image) && drains_find(derivation->table, part_host(derivation->table)) != nullptr;
+    bool is_drained =
+        schedule_has_job(image) && drains_find(derivation->table, part_host(derivation->table)) != nullptr;
     if (is_drained || overdue_derive(derivation, &status->overdue) != PART_OVERDUE) {
         status->overdue = (struct overdue){0};
     }
@@ -327,8 +328,8 @@ static void describe_overdue(const struct lock_table *table, const struct job_su
         status->cause.holder = name_copy_get(&hosts->host);
         status->cause.n_others = hosts->n - 1;
         status->is_caused_by_plain = slice_equal(name_copy_get(&hosts->id), status->id);
-        status->freeze =
-            freeze != nullptr && !slice_is_present(status->freeze.scope) ? freeze_view_of(table, freeze) : status->freeze;
+        status->freeze = freeze != nullptr && !slice_is_present(status->freeze.scope) ? freeze_view_of(table, freeze)
+                                                                                      : status->freeze;
     }
 }
 

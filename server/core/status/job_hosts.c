@@ -77,13 +77,14 @@ int64_t job_holder_down_wall_ms(const struct lock_table *table, struct slice id,
     const struct agent_image *agent = job_deciding_agent(table, holder, id);
     bool is_down = agent != nullptr && agent->state == AGENT_DOWN;
     return is_down && !host_is_rebooting(table, holder) && drains_find(table, holder) == nullptr ? agent->since_wall_ms
-                                                                                              : 0;
+                                                                                                 : 0;
 }
 
 const struct agent_image *participant_absent_agent(const struct lock_table *table, struct slice id)
 {
     const struct pool_entry *participant = pools_find(table, id);
-    return participant != nullptr && participant->is_absent ? job_deciding_agent(table, participant->host, id) : nullptr;
+    return participant != nullptr && participant->is_absent ? job_deciding_agent(table, participant->host, id)
+                                                            : nullptr;
 }
 
 /* Whether an undrained host that lists the job is rebooting. */
@@ -150,7 +151,8 @@ static uint32_t definition_in(const struct job_list *list, struct slice id)
 uint32_t job_definition_on(const struct lock_table *table, struct slice id, struct slice host)
 {
     const struct agent_image *agent = job_deciding_agent(table, host, id);
-    return agent != nullptr && agent->state == AGENT_UP ? definition_in(job_lists_find(table, agent->jobs_hash), id) : 0;
+    return agent != nullptr && agent->state == AGENT_UP ? definition_in(job_lists_find(table, agent->jobs_hash), id)
+                                                        : 0;
 }
 
 /* Returns the hash of the majority's definition of the job, or 0 if the agents that are up don't disagree. It uses the
@@ -217,7 +219,7 @@ struct job_host job_host_named(const struct lock_table *table, struct slice id, 
 {
     const struct agent_image *agent = job_deciding_agent(table, host, id);
     return agent != nullptr ? job_host_of(table, agent, id)
-                         : (struct job_host){.name = host, .is_drained = drains_find(table, host) != nullptr};
+                            : (struct job_host){.name = host, .is_drained = drains_find(table, host) != nullptr};
 }
 
 size_t job_list_hosts(const struct lock_table *table, struct slice id, struct job_host hosts[STATUS_DETAILS])

@@ -112,7 +112,8 @@ static void parent_find_hold(struct lock_table *table, struct blocking_parent *j
         job->hold = host_find_drain(table, job->held_host);
         return;
     }
-    const struct pool_entry *paused = freeze_is_in_force(&job->hold) ? nullptr : job_find_paused_participant(table, job);
+    const struct pool_entry *paused =
+        freeze_is_in_force(&job->hold) ? nullptr : job_find_paused_participant(table, job);
     if (paused != nullptr) {
         job->hold = schedule_find_pause(table, paused->id);
         job->held_host = paused->host;

@@ -35,7 +35,7 @@ const struct table_handle *table_seek_after(const struct ordered *set, struct sl
     at->at = ordered_seek(set, &from);
     const struct table_handle *handle = table_next(at);
     return handle != nullptr && slice_equal(schedule_id(table_schedule(at->table, handle)), last) ? table_next(at)
-                                                                                               : handle;
+                                                                                                  : handle;
 }
 
 static void walk_through(struct participant_walk *walk, const struct ordered *set, size_t most,

@@ -210,7 +210,8 @@ static void acks_remove_expired(struct lock_table *table)
 
 static bool acks_insert(struct lock_table *table, const struct action_image *ack, struct table_action *before)
 {
-    if ((before == nullptr && table->fleet.acks.count >= LIMIT_ACKS) || !table_has_room_for(table, ack_count_bytes(ack))) {
+    if ((before == nullptr && table->fleet.acks.count >= LIMIT_ACKS) ||
+        !table_has_room_for(table, ack_count_bytes(ack))) {
         return false;
     }
     acks_remove(table, before);
@@ -235,8 +236,8 @@ bool actions_load(struct lock_table *table, const struct action_image *image)
         return false;
     }
     if (image->number == 0) {
-        return image->kind == ACTION_ACK && ack_bad_field(image) == nullptr && acks_find(table, image->subject) == nullptr &&
-               acks_insert(table, image, nullptr);
+        return image->kind == ACTION_ACK && ack_bad_field(image) == nullptr &&
+               acks_find(table, image->subject) == nullptr && acks_insert(table, image, nullptr);
     }
     if (image->number <= table->fleet.last_action || image->number > LIMIT_NUMBER_MAX ||
         actions_find_surplus(&table->fleet, image) != nullptr) {

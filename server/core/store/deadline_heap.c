@@ -9,7 +9,6 @@
  * only after everything due has expired. */
 #include "core/store/deadline_heap.h"
 
-#include <assert.h>
 #include <stdlib.h>
 
 #include "core/store/slab.h"

@@ -200,8 +200,9 @@ static bool load_agent(struct lock_table *table, const struct agent_image *image
 {
     return agent_is_sound(image) && table->fleet.agents.count < LIMIT_AGENTS &&
            agents_count_of(table, image->host) < LIMIT_HOST_AGENTS &&
-           agents_find(table, image->host, image->name) == nullptr && job_lists_find(table, image->jobs_hash) != nullptr &&
-           table_has_room_for(table, agent_count_bytes(image)) && agents_load(table, image) != nullptr;
+           agents_find(table, image->host, image->name) == nullptr &&
+           job_lists_find(table, image->jobs_hash) != nullptr && table_has_room_for(table, agent_count_bytes(image)) &&
+           agents_load(table, image) != nullptr;
 }
 
 static bool load_node(struct lock_table *table, const struct node_image *image)

@@ -4,7 +4,6 @@
  * scope has. So the number of look-ups is bounded by the id's length, however many freezes there are. */
 #include "core/store/freezes.h"
 
-#include <assert.h>
 #include <string.h>
 
 #include "core/model/feature_version.h"
@@ -108,7 +107,8 @@ struct table_freeze *freezes_find(const struct lock_table *table, struct slice s
 static const struct table_freeze *later_of(const struct lock_table *table, const struct table_freeze *wider,
                                            const struct table_freeze *narrower)
 {
-    bool is_later = wider == nullptr || (narrower != nullptr && freeze_end_ms(table, narrower) > freeze_end_ms(table, wider));
+    bool is_later =
+        wider == nullptr || (narrower != nullptr && freeze_end_ms(table, narrower) > freeze_end_ms(table, wider));
     return is_later ? narrower : wider;
 }
 
@@ -159,7 +159,8 @@ bool freezes_pause_host(const struct lock_table *table, struct slice schedule_id
         return false;
     }
     size_t least_len = job.len + 2; /* JOB@ and the first byte of the host */
-    bool is_planned = planned != nullptr && planned->scope.len >= least_len && planned->scope.base[least_len - 1] != '*';
+    bool is_planned =
+        planned != nullptr && planned->scope.len >= least_len && planned->scope.base[least_len - 1] != '*';
     return is_planned || find_over_id(table, schedule_id, least_len) != nullptr;
 }
 

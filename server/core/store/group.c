@@ -7,7 +7,6 @@
  * it and no grant takes one of its slots, so a reference to a group never dangles. */
 #include "core/store/group.h"
 
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -3,7 +3,6 @@
  * Usually only the live grants differ, and the old grants can be read without unpacking the old version. */
 #include "core/store/index.h"
 
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 

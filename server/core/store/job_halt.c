@@ -50,8 +50,8 @@ static const struct pool_mark *find_in_version_5(const struct lock_table *table,
     const struct pool absent = pool_of(POOL_ABSENT, in_force->halts ? job : slice_of(nullptr));
     const struct pool_mark *mark = find_any(table, pool_of(POOL_HALT, job), absent, holder);
     return mark != nullptr ? mark
-                        : find_any(table, pool_of(POOL_GROUP_HALT, in_force->group),
-                                   pool_of(POOL_GROUP_ABSENT, in_force->group), holder);
+                           : find_any(table, pool_of(POOL_GROUP_HALT, in_force->group),
+                                      pool_of(POOL_GROUP_ABSENT, in_force->group), holder);
 }
 
 /* ---- since feature version 6 ---- */

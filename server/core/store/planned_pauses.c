@@ -344,7 +344,8 @@ static const struct planned_pause *find_pending_at(const struct lock_table *tabl
 {
     const struct slice job = job_of(table, schedule_id);
     struct ordered_cursor at = ordered_first(&table->fleet.pauses_by_due);
-    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != nullptr && due_ms(pause) <= wall_ms;) {
+    for (const struct planned_pause *pause;
+         (pause = planned_pauses_next(&at)) != nullptr && due_ms(pause) <= wall_ms;) {
         if (wall_ms < planned_pause_end_ms(pause) && scope_covers(pause->scope, schedule_id, job)) {
             return pause;
         }

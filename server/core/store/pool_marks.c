@@ -1,6 +1,5 @@
 /* Computes a schedule's marks (see pools.h). The marks depend only on the schedule and on its host's agents, drain and
  * reboot. They do not depend on the time or on the feature version. */
-#include <assert.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -8,8 +8,6 @@
  * command adds another. */
 #include "core/store/retention.h"
 
-#include <assert.h>
-
 #include "core/model/ledger.h"
 #include "core/store/slab.h"
 #include "core/store/table.h"
@@ -78,7 +76,8 @@ size_t forgetting_count_due(const struct lock_table *table, uint64_t until_ms, s
     const uint64_t after = (until_ms + 1) << SLOT_BITS;
     struct ordered_cursor at = ordered_first(&table->forgetting);
     size_t count = 0;
-    for (uint64_t waiting; count < most && ordered_next(&at, &waiting) && compare_waiting(nullptr, waiting, after) < 0;) {
+    for (uint64_t waiting;
+         count < most && ordered_next(&at, &waiting) && compare_waiting(nullptr, waiting, after) < 0;) {
         count++;
     }
     return count;

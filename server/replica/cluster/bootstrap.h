@@ -15,7 +15,6 @@
 #ifndef BATON_REPLICA_CLUSTER_BOOTSTRAP_H
 #define BATON_REPLICA_CLUSTER_BOOTSTRAP_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #include "base/slice.h"

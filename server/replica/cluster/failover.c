@@ -221,7 +221,8 @@ bool failover_can_leave(struct replica *replica)
     for (unsigned i = 0; i < raft->configuration.n; i++) {
         const struct raft_server *server = &raft->configuration.servers[i];
         struct member *member = member_by_id(replica, server->id);
-        if (server->role == RAFT_VOTER && server->id != raft->id && member != nullptr && member_answers(replica, member)) {
+        if (server->role == RAFT_VOTER && server->id != raft->id && member != nullptr &&
+            member_answers(replica, member)) {
             return raft->state == RAFT_LEADER;
         }
     }

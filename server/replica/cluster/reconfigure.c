@@ -224,7 +224,8 @@ static void add_spare(struct replica *replica, const struct member_change *chang
     /* api and codec have validated the parts of the address. If it is invalid anyway, no spare is added, and the change
      * stays pending. */
     if (address_parse((const char *)address.base, &parsed)) {
-        int rv = raft_add(&replica->raft, &replica->reconfigure->request, change->id, (const char *)address.base, nullptr);
+        int rv =
+            raft_add(&replica->raft, &replica->reconfigure->request, change->id, (const char *)address.base, nullptr);
         step_taken(replica, rv);
         log_step(replica, guards_server(&replica->raft, change->id), change->id, "spare");
     }

@@ -11,7 +11,6 @@
 #define BATON_REPLICA_LIBRAFT_WORKAROUNDS_H
 
 #include <raft.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -33,7 +33,8 @@ static void check_agent(struct step *step, const struct agent_view *agent)
     bool is_due;
     if (agent->image->state == AGENT_UP) {
         const struct sighting *sighting = seen_find(step->replica, agent->image);
-        uint64_t since_ns = sighting != nullptr && sighting->at_ns > step->serving_ns ? sighting->at_ns : step->serving_ns;
+        uint64_t since_ns =
+            sighting != nullptr && sighting->at_ns > step->serving_ns ? sighting->at_ns : step->serving_ns;
         due_ns = since_ns + LIMIT_HEARTBEAT_MS * NS_PER_MS;
         is_due = now_ns >= due_ns;
         timeout.last_seen_wall_ms = sighting != nullptr ? sighting->wall_ms : 0;
@@ -85,7 +86,8 @@ size_t timeouts_collect(struct replica *replica, struct replica_wall_time now, u
         timeouts->next_ns = now_ns + PASS_LATEST_NS;
         timeouts->after_len = 0;
     }
-    const struct slice after = {.base = timeouts->after_len > 0 ? timeouts->after : nullptr, .len = timeouts->after_len};
+    const struct slice after = {.base = timeouts->after_len > 0 ? timeouts->after : nullptr,
+                                .len = timeouts->after_len};
     serving_ns = serving_ns > timeouts->resumed_ns ? serving_ns : timeouts->resumed_ns;
     timeouts->is_passing = false;
     timeouts->n_commands = 0;

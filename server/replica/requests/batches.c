@@ -356,8 +356,9 @@ static bool has_requests(const struct replica *replica)
 {
     const struct operations *operations = replica->operations;
     const struct waiters *waiters = replica->waiters;
-    return waiters->called_first.first != nullptr || waiters->called.first != nullptr || operations->queued.first != nullptr ||
-           operations->foreign.first != nullptr || refusals_first_overturned(replica) != nullptr;
+    return waiters->called_first.first != nullptr || waiters->called.first != nullptr ||
+           operations->queued.first != nullptr || operations->foreign.first != nullptr ||
+           refusals_first_overturned(replica) != nullptr;
 }
 
 /* True if an entry is needed because a pause of a job, or a drain of a host (no new runs there), is due to begin or end

@@ -281,7 +281,7 @@ static bool may_be_passed(const struct frame_operations *frame)
 static bool is_permitted(const struct replica *replica, const struct frame_operation *operation)
 {
     return operation->permit == nullptr ? !replica->options.wants_permits
-                                     : permit_refuse(operation->permit, &operation->command) == nullptr;
+                                        : permit_refuse(operation->permit, &operation->command) == nullptr;
 }
 
 /* Refuses the operations that their clients' API tokens don't allow. Copies the others to `kept`, which has room for

@@ -39,7 +39,7 @@ bool operation_queue_again(struct replica *replica, struct operation *operation)
 {
     struct operations *operations = replica->operations;
     bool in_time = operation->waiter != nullptr ? wait_ops_comes_back(replica, operation->waiter)
-                                             : replica_now_ns(replica) < operation->deadline_ns;
+                                                : replica_now_ns(replica) < operation->deadline_ns;
     if (replica->closing != CLOSING_NOT || !in_time) {
         return false;
     }
@@ -196,7 +196,8 @@ enum operation_status operations_unserved_status(const struct replica *replica)
 static bool has_way_to_leader(struct replica *replica)
 {
     const struct member *leader = replica_leader(replica);
-    return replica_leads(replica) || (leader != nullptr && member_reachable(leader) && feature_version_may_serve(replica));
+    return replica_leads(replica) ||
+           (leader != nullptr && member_reachable(leader) && feature_version_may_serve(replica));
 }
 
 uint64_t operations_patience_ns(const struct replica *replica)
@@ -291,9 +292,9 @@ void operations_tick(struct replica *replica)
 bool operations_pending(const struct replica *replica)
 {
     const struct operations *operations = replica->operations;
-    return operations->queued.first != nullptr || operations->passed.first != nullptr || operations->refused.first != nullptr ||
-           operations->foreign.first != nullptr || replica->waiters->own.n > 0 || batches_pending(replica) ||
-           refusals_pending(replica);
+    return operations->queued.first != nullptr || operations->passed.first != nullptr ||
+           operations->refused.first != nullptr || operations->foreign.first != nullptr ||
+           replica->waiters->own.n > 0 || batches_pending(replica) || refusals_pending(replica);
 }
 
 void operations_answer_all(struct replica *replica)

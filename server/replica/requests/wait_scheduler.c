@@ -355,7 +355,8 @@ static void look_at_kin(struct replica *replica, unsigned *left)
             continue;
         }
         struct chain_link *behind = waiter->duplicate_links[duplicates->kind].next;
-        duplicates->next = behind == nullptr ? nullptr : OWNER_OF(behind, struct waiter, duplicate_links[duplicates->kind]);
+        duplicates->next =
+            behind == nullptr ? nullptr : OWNER_OF(behind, struct waiter, duplicate_links[duplicates->kind]);
         if (waiter->state != WAITER_PARKED) {
             continue;
         }
@@ -535,7 +536,7 @@ static void wake_in_time(struct replica *replica)
 
 static void look(struct replica *replica, unsigned share, unsigned *left)
 {
-    void (*const kinds[])(struct replica * replica, unsigned *left) = {
+    void (*const kinds[])(struct replica *replica, unsigned *left) = {
         arm_queues, look_at_fresh, look_at_groups, look_at_queues, look_at_kin, look_for_frozen, look_at_swept,
     };
     for (size_t i = 0; i < _Countof(kinds) && !replica->dead; i++) {

@@ -103,7 +103,8 @@ static void note_halt(struct waiters *waiters, const struct event *event)
 {
     const struct wait_group *group = group_named(waiters, event->halt.image.group);
     sweep(waiters, queue_of(waiters, event, event->halt.schedule_id));
-    for (struct chain_link *link = group != nullptr ? group->queues.first : nullptr; link != nullptr; link = link->next) {
+    for (struct chain_link *link = group != nullptr ? group->queues.first : nullptr; link != nullptr;
+         link = link->next) {
         wait_queue_sweep(waiters, OWNER_OF(link, struct wait_queue, of_group));
     }
 }

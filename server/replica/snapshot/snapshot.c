@@ -139,7 +139,7 @@ void snapshots_check_due(struct replica *replica)
         const char *reason = guards_snapshot_busy(&replica->guards);
         snapshots->busy_reported = true;
         log_warning(replica->options.log, "snapshot due for a minute",
-                    LOG_TEXT("reason", reason != nullptr                 ? reason
+                    LOG_TEXT("reason", reason != nullptr              ? reason
                                        : backup_view_pending(replica) ? "a backup is being read"
                                                                       : ""));
     }

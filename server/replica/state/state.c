@@ -83,7 +83,8 @@ struct member *replica_leader(struct replica *replica)
         return nullptr;
     }
     struct member *member = member_by_id(replica, replica_leader_id(replica));
-    return member == nullptr || member->peer == nullptr ? nullptr : member; /* a leader without a stream counts as none */
+    return member == nullptr || member->peer == nullptr ? nullptr
+                                                        : member; /* a leader without a stream counts as none */
 }
 
 struct lock_table *replica_table(struct replica *replica)

@@ -21,8 +21,9 @@ static struct slice name_written_by(const struct command *command)
 {
     switch (command->kind) {
     case COMMAND_ACQUIRE:
-        return command->acquire.declaration != nullptr || command->acquire.has_constraints ? command->acquire.schedule_id
-                                                                                        : (struct slice){0};
+        return command->acquire.declaration != nullptr || command->acquire.has_constraints
+                   ? command->acquire.schedule_id
+                   : (struct slice){0};
     case COMMAND_PUT_TIMETABLE:
         return command->put_timetable.schedule_id;
     case COMMAND_DELETE_TIMETABLE:

@@ -105,7 +105,8 @@ static void wait_queue_leave_group(struct waiters *waiters, struct wait_queue *q
 void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, struct slice name)
 {
     name = queue->has_several_groups ? slice_of(nullptr) : name;
-    if (queue->group != nullptr && slice_is_present(name) && is_text(queue->group->name, queue->group->name_len, name)) {
+    if (queue->group != nullptr && slice_is_present(name) &&
+        is_text(queue->group->name, queue->group->name_len, name)) {
         return;
     }
     wait_queue_leave_group(waiters, queue);
@@ -214,7 +215,8 @@ struct slice waiter_occurrence(const struct waiter *waiter)
 static void note_other_group(struct waiters *waiters, struct wait_queue *queue, struct slice name)
 {
     const struct wait_group *group = queue->group;
-    if (queue->is_rolling && group != nullptr && slice_is_present(name) && !is_text(group->name, group->name_len, name)) {
+    if (queue->is_rolling && group != nullptr && slice_is_present(name) &&
+        !is_text(group->name, group->name_len, name)) {
         queue->has_several_groups = true;
         wait_queue_leave_group(waiters, queue);
         wait_queue_mark(waiters, queue);

@@ -24,7 +24,6 @@
 #ifndef BATON_REPLICA_WAIT_QUEUE_H
 #define BATON_REPLICA_WAIT_QUEUE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -10,7 +10,6 @@
 #ifndef BATON_SERVICE_GIVE_BACK_H
 #define BATON_SERVICE_GIVE_BACK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "base/limits.h"

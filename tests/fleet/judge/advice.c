@@ -295,7 +295,8 @@ static struct breach breach_make_for_step(const struct history *history, const c
     const char *verb = strstr(action->line, "baton ");
     breach_tag_value(&breach, "next-is", verb != nullptr ? verb + strlen("baton ") : "other");
     breach_tag_finding(&breach, step->finding);
-    const struct job_spec *spec = breach.job != NONE ? job_find_spec(&history->jobs[breach.job], at_ms, at_ms) : nullptr;
+    const struct job_spec *spec =
+        breach.job != NONE ? job_find_spec(&history->jobs[breach.job], at_ms, at_ms) : nullptr;
     if (spec != nullptr) {
         breach_tag_spec(&breach, spec);
         breach_tag_if(&breach, job_has_paused_failure(history, &history->jobs[breach.job], at_ms),
@@ -426,7 +427,8 @@ static void calm_judge_finding(const struct verdict *verdict, const struct findi
     if (breach.job != NONE && job_is_crowded_out(history, breach.job, (struct span){from_ms, breach.at_ms})) {
         return;
     }
-    bool only_reads = strstr(finding->next, "baton trigger") == nullptr && strstr(finding->next, "baton resume") == nullptr;
+    bool only_reads =
+        strstr(finding->next, "baton trigger") == nullptr && strstr(finding->next, "baton resume") == nullptr;
     if (finding_awaits_job(history, finding, &history->probes[history->probe_count - 1]) ||
         (breach.job != NONE && finding->next[0] != '\0' && only_reads &&
          finding_awaits_host(history, finding, breach.at_ms))) {

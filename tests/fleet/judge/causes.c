@@ -182,7 +182,8 @@ struct fact grant_find_overrun(const struct history *history, const struct job *
 {
     const struct grant *grant = job->grants[index];
     const struct run *run = grant->run;
-    const struct job_spec *spec = grant->spec != nullptr ? job_find_spec(job, run->granted_ms, run->granted_ms) : nullptr;
+    const struct job_spec *spec =
+        grant->spec != nullptr ? job_find_spec(job, run->granted_ms, run->granted_ms) : nullptr;
     int64_t limit_ms = 2 * (spec != nullptr ? spec->estimate_ms : 0) + MINUTE_MS;
     struct fact overrun = {.possibly =
                                spans_make(history->arena, run->granted_ms + limit_ms - EDGE_MS, run->unlocked_ms)};

@@ -58,7 +58,8 @@ static void grant_judge_slots(const struct verdict *verdict, const struct grant 
     struct occupancy of_group = {0};
     for (const struct grant *other = &history->grants[grant->oldest_live]; other < grant; other++) {
         bool is_same_job = other->run->job == run->job;
-        bool is_same_group = grant->spec->group != 0 && other->spec != nullptr && other->spec->group == grant->spec->group;
+        bool is_same_group =
+            grant->spec->group != 0 && other->spec != nullptr && other->spec->group == grant->spec->group;
         if (!(is_same_job || is_same_group) || (is_same_job && other->host == grant->host) ||
             !grant_is_settled(history, other, run->granted_ms)) {
             continue;

@@ -218,7 +218,8 @@ static bool command_passes_host(const struct history *history, const struct comm
     if (command_is(command, "trigger")) { /* a trigger of one host ignores the stages */
         return command->job == index && command->host != NONE && host_precedes(job, host, command->host, at_ms);
     }
-    bool drains = (command_is(command, "drain") || strstr(command->line, "--without") != nullptr) && command->host == host;
+    bool drains =
+        (command_is(command, "drain") || strstr(command->line, "--without") != nullptr) && command->host == host;
     bool waives = strstr(command->line, "--halt") != nullptr && command->job == index &&
                   (command->host == NONE || command->host == host) &&
                   spans_contain(job->members[host].failed.surely, at_ms);
@@ -296,7 +297,8 @@ static bool finding_judge_pause(const struct verdict *verdict, const struct find
         !spans_cover(verdict->history->jobs[job].paused.surely, at_ms - NOTICE_MS, at_ms)) {
         return false;
     }
-    bool names_actor = strstr(finding->cause, "paused by ") != nullptr || strstr(finding->cause, "drained by ") != nullptr;
+    bool names_actor =
+        strstr(finding->cause, "paused by ") != nullptr || strstr(finding->cause, "drained by ") != nullptr;
     bool advises_trigger = strstr(finding->next, "baton trigger") != nullptr;
     if (names_actor && !advises_trigger) {
         return false;

@@ -25,7 +25,10 @@ static struct spans history_find_pinged(const struct history *history)
 
 static void breach_tag_word(struct breach *breach, const struct change *change)
 {
-    breach_tag_value(breach, "told", change == nullptr ? "nothing" : change->is_meanwhile ? "meanwhile" : change->state);
+    breach_tag_value(breach, "told",
+                     change == nullptr      ? "nothing"
+                     : change->is_meanwhile ? "meanwhile"
+                                            : change->state);
 }
 
 static const struct change *words_find_last(struct words words, int64_t at_ms)
@@ -148,7 +151,7 @@ static void job_judge_word(const struct verdict *verdict, int index, const struc
         breach_tag_value(&breach, "shown", state);
         breach_tag_if(&breach, !state_is_problem(state), "problem-is-over");
         breach_tag(&breach, success != nullptr && success->recorded_success_ms <= probe->at_ms ? "success-since"
-                                                                                            : "no-success-since");
+                                                                                               : "no-success-since");
         verdict_report(verdict, &breach, "%s has been %s for 15 minutes, but the last message says %s%s.",
                        verdict_name_job(verdict, index), state, word->change->state,
                        word->change->is_meanwhile ? " meanwhile" : "");

@@ -130,8 +130,8 @@ static bool grant_follows_stages(const struct history *history, const struct gra
 {
     const struct firing *firing = grant->firing;
     const struct run *run = grant->run;
-    return firing != nullptr && grant->spec != nullptr && run->started_ms != NEVER && history->jobs[run->job].has_stages &&
-           firing->target == NONE && run->granted_ms < firing->settled_until_ms &&
+    return firing != nullptr && grant->spec != nullptr && run->started_ms != NEVER &&
+           history->jobs[run->job].has_stages && firing->target == NONE && run->granted_ms < firing->settled_until_ms &&
            firing->turns[grant->host].granted_ms == run->granted_ms &&
            !spans_contain(member_find_retries(history, firing, grant->host).possibly, run->granted_ms);
 }

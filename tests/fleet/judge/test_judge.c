@@ -1514,10 +1514,7 @@ struct test_case {
     const char *tag;
 };
 
-#define CASE(build, rule, tag)                                                                                         \
-    {                                                                                                                  \
-#build, build, rule, tag                                                                                       \
-    }
+#define CASE(build, rule, tag) {#build, build, rule, tag}
 
 static const struct test_case cases[] = {
     CASE(second_attempt, "1.too-many-attempts", "single"),

@@ -80,9 +80,9 @@ void breach_tag_firing(struct breach *breach, const struct firing *firing)
 
 void breach_tag_end(struct breach *breach, const struct run *run)
 {
-    static const char *const commands[] = {
-        [COMMAND_RUNNING] = "running", [COMMAND_SUCCEEDED] = "succeeded", [COMMAND_FAILED] = "failed",
-        [COMMAND_STOPPED] = "stopped", [COMMAND_KILLED] = "killed",       [COMMAND_NOT_FOUND] = "not-found"};
+    static const char *const commands[] = {[COMMAND_RUNNING] = "running", [COMMAND_SUCCEEDED] = "succeeded",
+                                           [COMMAND_FAILED] = "failed",   [COMMAND_STOPPED] = "stopped",
+                                           [COMMAND_KILLED] = "killed",   [COMMAND_NOT_FOUND] = "not-found"};
     static const char *const locks[] = {[LOCK_HELD] = "held",
                                         [LOCK_RETURNED] = "returned",
                                         [LOCK_RELEASED] = "released",
@@ -111,8 +111,8 @@ static void breach_tag_one_offs(struct breach *breach, const struct history *his
     }
     for (size_t i = 0; i < journal->entry_count; i++) {
         const struct action *action = journal->entries[i].kind == ENTRY_ACTION ? journal->entries[i].action : nullptr;
-        if (action != nullptr && action->verb == VERB_RUN && action->job == breach->job && action->began_ms >= since_ms &&
-            action->began_ms <= breach->at_ms) {
+        if (action != nullptr && action->verb == VERB_RUN && action->job == breach->job &&
+            action->began_ms >= since_ms && action->began_ms <= breach->at_ms) {
             breach_tag_if(breach, strstr(action->line, "--after") != nullptr, "one-off-after");
             breach_tag_if(breach, strstr(action->line, "--group") != nullptr, "one-off-group");
         }

@@ -71,7 +71,7 @@ void machine_notify(struct machine *machine);
 
 void threads_thaw(struct os_process *process);
 void threads_end(struct os_process *process); /* must not be called from one of those threads */
-[[noreturn]] void thread_leave(void);            /* stops the calling thread for good */
+[[noreturn]] void thread_leave(void);         /* stops the calling thread for good */
 
 /* ---- process.c ---- */
 

@@ -7,7 +7,6 @@
 #ifndef BATON_FLEET_OS_OS_H
 #define BATON_FLEET_OS_OS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

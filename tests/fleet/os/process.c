@@ -32,7 +32,8 @@ void process_write(struct os_process *process, int fd, const void *bytes, size_t
         return;
     }
     buffer_append(output, bytes, len);
-    for (uint8_t *end; !process->program.captures_output && (end = memchr(output->base, '\n', output->len)) != nullptr;) {
+    for (uint8_t *end;
+         !process->program.captures_output && (end = memchr(output->base, '\n', output->len)) != nullptr;) {
         char source[48];
         size_t line_len = (size_t)(end - output->base);
         (void)snprintf(source, sizeof source, "%s %s", process->machine->name, process->arguments[1]);
@@ -378,7 +379,8 @@ int os_prctl(int option, ...)
 
 bool os_tree_each_process(void (*each)(void *context, int pid), void *context)
 {
-    for (const struct os_process *process = os.process->machine->processes; process != nullptr; process = process->next) {
+    for (const struct os_process *process = os.process->machine->processes; process != nullptr;
+         process = process->next) {
         each(context, process->pid);
     }
     return true;

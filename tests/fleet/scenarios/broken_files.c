@@ -65,7 +65,8 @@ SCENARIO(each_error_is_named_in_a_problem_of_the_host)
     expect_contains(rejection_under(""), "jobs.d/b.yaml:3: another file has a job with its id");
     expect_contains(rejection_under(""), "jobs.d/c.yaml:2: after: ");
     expect_text(timetables(), "backup other");
-    expect_json(health_of(a, nullptr), "{'status': 'degraded', 'jobs': [{'schedule': 'backup'}, {'schedule': 'other'}]}");
+    expect_json(health_of(a, nullptr),
+                "{'status': 'degraded', 'jobs': [{'schedule': 'backup'}, {'schedule': 'other'}]}");
     include("a", "jobs: []");
     include("b", "jobs:\n" JOB("other"));
     include("c", "jobs: []");

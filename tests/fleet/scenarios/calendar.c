@@ -105,7 +105,8 @@ SCENARIO(the_list_of_next_allows_for_a_percentage_in_parallel)
         agent_start(format("%c", name), PATCH(NIGHTLY ", parallel: 50%"));
     }
     advance_to("03:10");
-    const json_t *firing = json_array_get(json_object_get(json_loads(baton_ok("next --json"), 0, nullptr), "firings"), 0);
+    const json_t *firing =
+        json_array_get(json_object_get(json_loads(baton_ok("next --json"), 0, nullptr), "firings"), 0);
     expect_between(json_integer_value(json_object_get(firing, "round_duration_ms")), 120000, 125000);
 }
 
@@ -123,11 +124,13 @@ SCENARIO(next_counts_the_slots_and_pauses_of_each_group)
     expect_json(json_loads(baton_ok("next patch --json"), 0, nullptr),
                 "{'round': {'parallel': 3, 'duration_ms': 160000}}");
     baton_ok("group set b --slots 2");
-    expect_json(json_loads(baton_ok("next patch --json"), 0, nullptr), "{'round': {'parallel': 4, 'duration_ms': 60000}}");
+    expect_json(json_loads(baton_ok("next patch --json"), 0, nullptr),
+                "{'round': {'parallel': 4, 'duration_ms': 60000}}");
     baton_ok("group set b --slots 1");
     advance_to("04:10");
     expect_int(execution_count(nullptr), 3); /* as the warning said */
-    const json_t *firing = json_array_get(json_object_get(json_loads(baton_ok("next --json"), 0, nullptr), "firings"), 0);
+    const json_t *firing =
+        json_array_get(json_object_get(json_loads(baton_ok("next --json"), 0, nullptr), "firings"), 0);
     expect_between(json_integer_value(json_object_get(firing, "round_duration_ms")), 160000, 165000);
 }
 

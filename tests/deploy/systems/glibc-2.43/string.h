@@ -4,11 +4,10 @@
 #include_next <string.h>
 
 #if !defined __cplusplus && !defined strchr
-#define KEEP_CONST(argument, type, call)                                                                               \
-    _Generic(0 ? (argument) : (void *)1, const void * : (type)(call), default : call)
-#define memchr(s, c, n) KEEP_CONST(s, const void *, memchr(s, c, n))
-#define strchr(s, c)    KEEP_CONST(s, const char *, strchr(s, c))
-#define strrchr(s, c)   KEEP_CONST(s, const char *, strrchr(s, c))
-#define strpbrk(s, set) KEEP_CONST(s, const char *, strpbrk(s, set))
-#define strstr(s, part) KEEP_CONST(s, const char *, strstr(s, part))
+#define KEEP_CONST(argument, type, call) _Generic(0 ? (argument) : (void *)1, const void *: (type)(call), default: call)
+#define memchr(s, c, n)                  KEEP_CONST(s, const void *, memchr(s, c, n))
+#define strchr(s, c)                     KEEP_CONST(s, const char *, strchr(s, c))
+#define strrchr(s, c)                    KEEP_CONST(s, const char *, strrchr(s, c))
+#define strpbrk(s, set)                  KEEP_CONST(s, const char *, strpbrk(s, set))
+#define strstr(s, part)                  KEEP_CONST(s, const char *, strstr(s, part))
 #endif

@@ -104,7 +104,8 @@ static const char *instant_render(int64_t at_ms)
 {
     struct tm parts;
     char text[32];
-    CHECK(gmtime_r(&(time_t){at_ms / SECOND_MS}, &parts) != nullptr && strftime(text, sizeof text, "%FT%T", &parts) > 0);
+    CHECK(gmtime_r(&(time_t){at_ms / SECOND_MS}, &parts) != nullptr &&
+          strftime(text, sizeof text, "%FT%T", &parts) > 0);
     return format("%s", text);
 }
 

@@ -226,7 +226,8 @@ static void test_what_defaults_and_parents_pass_on(void **state)
     assert_string_equal(report->spec.cron, "0 1 * * *");
     assert_string_equal(report->timetable.zone->name, "Asia/Tokyo");
     assert_int_equal(report->spec.constraints.pause_ms, 0);
-    assert_true(report->spec.constraints.group == nullptr && report->limit == nullptr && report->spec.only_if == nullptr);
+    assert_true(report->spec.constraints.group == nullptr && report->limit == nullptr &&
+                report->spec.only_if == nullptr);
     assert_string_equal(vacuum->schedule, "staging.vacuum@db-1");
     assert_string_equal(vacuum->spec.constraints.after[0], "staging.backup");
     assert_string_equal(vacuum->spec.constraints.on_error, "continue");

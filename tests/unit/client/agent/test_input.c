@@ -57,10 +57,10 @@ static void assert_file_gets(const char *wanted)
     char why[CONFIG_WHY_BYTES];
     assert_int_equal(fflush(file), 0);
     struct config *config = config_load(path, CONFIG_YAML, NOW_S, why);
-    const char *said = config == nullptr              ? why
-                       : config->awaited != nullptr   ? config->awaited
-                       : config->warning_count > 0 ? config->warnings[0]
-                                                   : nullptr;
+    const char *said = config == nullptr            ? why
+                       : config->awaited != nullptr ? config->awaited
+                       : config->warning_count > 0  ? config->warnings[0]
+                                                    : nullptr;
     said = said != nullptr ? said + strlen(path) + 1 : "";
     if (strncmp(said, wanted, wanted[0] != 0 ? strlen(wanted) : 1) != 0) {
         fail_msg("\"%s\" instead of \"%s\"", said, wanted);

@@ -103,9 +103,9 @@ static bool step(struct scene *scene, struct action *action)
             continue;
         }
         (void)snprintf(action->what, sizeof action->what, "%s",
-                       next == FIRING_ASKING           ? "start"
+                       next == FIRING_ASKING              ? "start"
                        : pending->cancelled_by != nullptr ? "skip other"
-                                                       : "skip window_over");
+                                                          : "skip window_over");
         memcpy(action->occurrence, pending->firing.name, FIRING_NAME_BYTES);
         scene->firing = next == FIRING_ASKING ? pending : nullptr;
         if (next != FIRING_ASKING) {

@@ -204,7 +204,7 @@ static void typing_errors_are_recognised(void **state)
         const char *text;
         const char *meant;
     } cases[] = {{"lst", "list"},        {"ls", "list"},          {"schedulle", "schedule"}, {"sched", "schedule"},
-                 {"releaze", "release"}, {"unfreze", "unfreeze"}, {"xyzzy", nullptr},           {"runq", "run"}};
+                 {"releaze", "release"}, {"unfreze", "unfreeze"}, {"xyzzy", nullptr},        {"runq", "run"}};
     for (size_t i = 0; i < _Countof(cases); i++) {
         const char *nearest = options_nearest(cases[i].text, names);
         if (cases[i].meant == nullptr) {

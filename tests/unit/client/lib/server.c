@@ -31,7 +31,8 @@ static char *read_request(int connection)
     while (text != nullptr && len < 65535) {
         const char *end = strstr(text, "\r\n\r\n");
         const char *length = strcasestr(text, "\r\nContent-Length:");
-        if (end != nullptr && len >= (size_t)(end + 4 - text) + (length != nullptr ? strtoul(length + 17, nullptr, 10) : 0)) {
+        if (end != nullptr &&
+            len >= (size_t)(end + 4 - text) + (length != nullptr ? strtoul(length + 17, nullptr, 10) : 0)) {
             return text;
         }
         ssize_t got = recv(connection, text + len, 65535 - len, 0);

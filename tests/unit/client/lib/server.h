@@ -3,7 +3,6 @@
 #ifndef TESTS_CLIENT_LIB_SERVER_H
 #define TESTS_CLIENT_LIB_SERVER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { SERVER_REQUESTS = 32 };

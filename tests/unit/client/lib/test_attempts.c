@@ -540,7 +540,8 @@ static void test_a_child_has_no_connection(void **state)
     assert_int_equal(count_inherited(), 0);
     pid_t child = fork();
     if (child == 0) {
-        bool is_right = baton_renew(lock, 0, nullptr) == BATON_INVALID && baton_release(lock, 0, nullptr) == BATON_INVALID &&
+        bool is_right = baton_renew(lock, 0, nullptr) == BATON_INVALID &&
+                        baton_release(lock, 0, nullptr) == BATON_INVALID &&
                         baton_keep(lock, nullptr, nullptr) == BATON_INVALID && baton_lock_token(lock) == 7 &&
                         baton_lock_left_ms(lock) > 0;
         baton_close(client);

@@ -51,7 +51,8 @@ static void a_release_carries_a_report(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, "DELETE /locks/a", "token=1&reason=interrupted&outcome=failed&exit_code=-2147483648", nullptr);
+    parsed_request(&parsed, "DELETE /locks/a", "token=1&reason=interrupted&outcome=failed&exit_code=-2147483648",
+                   nullptr);
     const struct run_report *report = &parsed.request.command.release.report;
     assert_true(parsed.ok && report->has_exit_code && report->exit_code == INT32_MIN);
     assert_int_equal(report->failure, FIRING_REASON_INTERRUPTED);

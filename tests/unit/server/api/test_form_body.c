@@ -4,10 +4,9 @@
 
 #include "sample.h"
 
-#define COUNT(array) _Countof(array)
-#define FORM         "application/x-www-form-urlencoded"
-#define TEXT         "text/plain; charset=utf-8"
-#define PLUS_ADVICE  "In a form, + stands for a space: write a plus sign as %2B."
+#define FORM        "application/x-www-form-urlencoded"
+#define TEXT        "text/plain; charset=utf-8"
+#define PLUS_ADVICE "In a form, + stands for a space: write a plus sign as %2B."
 
 struct sent {
     const char *path; /* NULL: the path of an acquire */
@@ -71,7 +70,7 @@ static void a_form_gives_the_command_of_its_json_twin(void **state)
         {"every=2w from 2027-01-03 01:00&occurrence=2027-01-03T01:00:00Z",
          "{\"occurrence\":\"2027-01-03T01:00:00Z\",\"timetable\":{\"cron\":\"@every 2w from 2027-01-03 01:00\"}}"},
     };
-    for (size_t i = 0; i < COUNT(twins); i++) {
+    for (size_t i = 0; i < _Countof(twins); i++) {
         struct parsed form;
         struct parsed json;
         parse(&form, (struct sent){.content_type = FORM, .body = twins[i][0]});
@@ -113,7 +112,7 @@ static void every_other_body_is_json(void **state)
         {.content_type = FORM, .body = "{ttl=1h}"},
         {"/locks/a/revoke", FORM, .body = "reason=r&actor=a"},
     };
-    for (size_t i = 0; i < COUNT(others); i++) {
+    for (size_t i = 0; i < _Countof(others); i++) {
         struct parsed parsed;
         parse(&parsed, others[i]);
         assert_problem(&parsed.answer, 400, "malformed_json", "body");
@@ -150,7 +149,7 @@ static void a_client_can_ask_for_json(void **state)
         {"application/json", false},
         {"text/html, Application/JSON; q=0.9", false},
     };
-    for (size_t i = 0; i < COUNT(clients); i++) {
+    for (size_t i = 0; i < _Countof(clients); i++) {
         struct parsed parsed;
         parse(&parsed,
               (struct sent){nullptr, "Application/X-WWW-Form-URLencoded; charset=UTF-8", clients[i].accept, "ttl=60"});
@@ -200,7 +199,7 @@ static void a_wrong_form_is_shown_the_right_one(void **state)
         {"cron=@daily&timezone=Etc/GMT+1", PLUS_ADVICE},
         {"cron=0 3 * * tue#2+2", PLUS_ADVICE},
     };
-    for (size_t i = 0; i < COUNT(wrong); i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         struct parsed parsed;
         parse(&parsed, (struct sent){.content_type = FORM, .body = wrong[i][0]});
         const struct slice line = buffer_slice(&parsed.answer.body);
@@ -250,7 +249,7 @@ static void an_outcome_is_one_line_with_its_numbers(void **state)
          422,
          "The job has no timetable, so it has no firings. Add cron='0 3 * * *' or every=15m.\n"},
     };
-    for (size_t i = 0; i < COUNT(cases); i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct api_answer answer;
         api_answer_init(&answer);
         answer.is_text = true;

@@ -6,8 +6,7 @@
 
 #include "api/occurrence.h"
 
-#define COUNT(array) _Countof(array)
-#define BOM          "\xef\xbb\xbf"
+#define BOM "\xef\xbb\xbf"
 
 static void assert_detail(const struct parsed *parsed, const char *part)
 {
@@ -45,7 +44,7 @@ static void utf16_is_named(void **state)
 {
     (void)state;
     static const uint8_t bodies[][4] = {{0xff, 0xfe, '{', 0}, {0xfe, 0xff, 0, '{'}, {'{', 0, '}', 0}, {0, '{', 0, '}'}};
-    for (size_t i = 0; i < COUNT(bodies); i++) {
+    for (size_t i = 0; i < _Countof(bodies); i++) {
         struct parsed parsed;
         parsed_input(&parsed, &(struct api_input){.method = slice_of("POST"),
                                                   .path = slice_of("/locks/a"),
@@ -71,7 +70,7 @@ static void whole_numbers_are_integers(void **state)
                  {"-0.0", 0},
                  {"0e-999999999999", 0},
                  {"9007199254740991.000", LIMIT_NUMBER_MAX}};
-    for (size_t i = 0; i < COUNT(cases); i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char body[256];
         (void)snprintf(body, sizeof body,
                        "{\"holder\":\"\\\"1.5\",\"metadata\":{\"a\":[0.5,7],\"b\":2.0},\"estimated_duration_ms\":%s}",
@@ -103,7 +102,7 @@ static void what_only_rounds_to_a_whole_number_is_refused(void **state)
                                         "9007199254740992.0",
                                         "12345e-1",
                                         "-1.0"};
-    for (size_t i = 0; i < COUNT(wrong); i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         assert_value_refused(ACQUIRE, "estimated_duration_ms", wrong[i]);
     }
 }
@@ -118,7 +117,8 @@ static void null_gives_the_default(void **state)
     assert_true(parsed.ok && policy->slots == 1 && policy->max_attempts == 1);
     assert_true(policy->margin_ms == LIMIT_DEFAULT_MARGIN_MS && policy->max_ttl_ms == LIMIT_TTL_MS);
     parsed_close(&parsed);
-    parsed_request(&parsed, ACQUIRE, nullptr, "{\"holder\":\"h\",\"ttl_ms\":null,\"occurrence\":null,\"metadata\":null}");
+    parsed_request(&parsed, ACQUIRE, nullptr,
+                   "{\"holder\":\"h\",\"ttl_ms\":null,\"occurrence\":null,\"metadata\":null}");
     const struct acquire_command *acquire = &parsed.request.command.acquire;
     assert_true(parsed.ok && !acquire->has_ttl);
     assert_slice(acquire->occurrence, nullptr);
@@ -157,7 +157,7 @@ static void an_unknown_name_gets_a_suggestion(void **state)
         {ACQUIRE, "ttl=1h", nullptr, "send -d ttl=1h."},
         {"GET /locks/a", "ttl=1h", nullptr, "send -d ttl=1h."},
     };
-    for (size_t i = 0; i < COUNT(cases); i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         struct parsed parsed;
         parsed_request(&parsed, cases[i].line, cases[i].query, cases[i].body);
         assert_problem(&parsed.answer, 400, "unknown_field", nullptr);
@@ -180,7 +180,7 @@ static void only_an_instant_may_have_spaces(void **state)
 {
     (void)state;
     static const char *const same[] = {"\"2026-12-25 04:00:00+0100\"", "\"2026-12-25 04:00:00 +0100\""};
-    for (size_t i = 0; i < COUNT(same); i++) {
+    for (size_t i = 0; i < _Countof(same); i++) {
         char body[256];
         struct parsed parsed;
         body_with(body, sizeof body, ACQUIRE, "occurrence", same[i]);
@@ -192,7 +192,7 @@ static void only_an_instant_may_have_spaces(void **state)
     static const char *const wrong[] = {"\"2026-12-25 04:00:00\"",    "\"2026-12-25 04:00:00 0100\"",
                                         "\"2026 -12-25T04:00:00Z\"",  "\"2026-12-25T04:00:00Z \"",
                                         "\"2026-12-25T04:00Z[a b]\"", "\" +2026-12-25T04:00:00Z\""};
-    for (size_t i = 0; i < COUNT(wrong); i++) {
+    for (size_t i = 0; i < _Countof(wrong); i++) {
         assert_value_refused(ACQUIRE, "occurrence", wrong[i]);
     }
 }
@@ -209,7 +209,7 @@ static void periods_expand_to_their_start(void **state)
                  {"@day", "2026-12-25T00:00:00.000Z", 86400},
                  {"@days", "@days", 0},
                  {nullptr, nullptr, 0}};
-    for (size_t i = 0; i < COUNT(cases); i++) {
+    for (size_t i = 0; i < _Countof(cases); i++) {
         char text[API_OCCURRENCE_TEXT_BYTES];
         struct slice occurrence = slice_of(cases[i].given);
         assert_int_equal(api_expand_occurrence(&occurrence, 1798171199999, text), cases[i].period_s);

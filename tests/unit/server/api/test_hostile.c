@@ -143,12 +143,14 @@ static void a_key_given_twice_names_the_field_around_it(void **state)
 static void a_huge_number_is_named_wherever_it_is(void **state)
 {
     (void)state;
-    assert_refused(ACQUIRE, nullptr, "{\"holder\":\"h\",\"metadata\":{\"a\":[{\"b\":9223372036854775808}]},\"ttl_ms\":1}",
-                   400, "invalid_field", "metadata");
+    assert_refused(ACQUIRE, nullptr,
+                   "{\"holder\":\"h\",\"metadata\":{\"a\":[{\"b\":9223372036854775808}]},\"ttl_ms\":1}", 400,
+                   "invalid_field", "metadata");
     assert_refused(ACQUIRE, nullptr, "{\"holder\":18446744073709551616}", 400, "invalid_field", "holder");
     assert_refused(ACQUIRE, nullptr, "[9223372036854775808]", 400, "invalid_field", "body");
     assert_refused(ACQUIRE, nullptr, "{\"holder\":\"h\",\"ttl_ms\":1e400}", 400, "invalid_field", "ttl_ms");
-    assert_refused(ACQUIRE, nullptr, "{\"metadata\":{\"a\":-1e400},\"holder\":\"h\"}", 400, "invalid_field", "metadata");
+    assert_refused(ACQUIRE, nullptr, "{\"metadata\":{\"a\":-1e400},\"holder\":\"h\"}", 400, "invalid_field",
+                   "metadata");
 }
 
 /* JSON can encode NUL as \u0000, but the API allows it in no string. */
@@ -158,7 +160,8 @@ static void a_zero_character_is_named_wherever_it_is(void **state)
     assert_refused(ACQUIRE, nullptr, "{\"holder\":\"a\\u0000b\"}", 400, "invalid_field", "holder");
     assert_refused(ACQUIRE, nullptr, "{\"metadata\":{\"a\":[\"\\u0000\"]},\"holder\":\"h\"}", 400, "invalid_field",
                    "metadata");
-    assert_refused(ACQUIRE, nullptr, "{\"metadata\":{\"\\u0000\":1},\"holder\":\"h\"}", 400, "invalid_field", "metadata");
+    assert_refused(ACQUIRE, nullptr, "{\"metadata\":{\"\\u0000\":1},\"holder\":\"h\"}", 400, "invalid_field",
+                   "metadata");
     assert_refused(ACQUIRE, nullptr, "{\"hol\\u0000der\":\"h\"}", 400, "invalid_field", "hol\\u0000der");
     assert_refused(ACQUIRE, nullptr, "[\"\\u0000\"]", 400, "invalid_field", "body");
 }

@@ -30,8 +30,9 @@ static void any_bytes_are_escaped_into_one_line(void **state)
 {
     (void)state;
     const struct slice odd = {.base = (const uint8_t *)"a\"\\\n\x01\0\xff", .len = 7};
-    const struct log_field fields[] = {LOG_SLICE("odd", odd), LOG_TEXT("utf8", "\xe2\x80\x94"), LOG_TEXT("none", nullptr),
-                                       LOG_U64("most", UINT64_MAX), LOG_I64("least", INT64_MIN)};
+    const struct log_field fields[] = {LOG_SLICE("odd", odd), LOG_TEXT("utf8", "\xe2\x80\x94"),
+                                       LOG_TEXT("none", nullptr), LOG_U64("most", UINT64_MAX),
+                                       LOG_I64("least", INT64_MIN)};
     const struct log_record record = {
         .level = LOG_LEVEL_DEBUG, .message = slice_of("m"), .fields = fields, .n_fields = 5};
     assert_line(&record, "{\"time\":\"1970-01-01T00:00:00.000Z\",\"level\":\"debug\",\"msg\":\"m\","

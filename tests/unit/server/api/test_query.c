@@ -102,8 +102,7 @@ static void words_are_exact(void **state)
         char line[128];
         line_of(line, sizeof line, &rows[i]);
         if (rows[i].kind == API_KIND_READ) {
-            assert_values_refused(line, "", "consistency", consistencies,
-                                  _Countof(consistencies));
+            assert_values_refused(line, "", "consistency", consistencies, _Countof(consistencies));
         }
     }
 }
@@ -194,8 +193,8 @@ static void a_prefix_has_the_alphabet_of_schedule_ids(void **state)
     (void)state;
     char query[400];
     assert_taken(LOCKS, long_value(query, sizeof query, "prefix", LIMIT_NAME_BYTES), nullptr);
-    assert_refused(LOCKS, long_value(query, sizeof query, "prefix", LIMIT_NAME_BYTES + 1), nullptr, 400, "invalid_field",
-                   "prefix");
+    assert_refused(LOCKS, long_value(query, sizeof query, "prefix", LIMIT_NAME_BYTES + 1), nullptr, 400,
+                   "invalid_field", "prefix");
     for (unsigned c = 1; c < 256; c++) {
         if (c == '&') {
             continue; /* the test's own separator */
@@ -219,8 +218,8 @@ static void a_holder_is_one_to_256_visible_bytes(void **state)
     (void)state;
     char query[400];
     assert_taken(LOCKS, long_value(query, sizeof query, "holder", LIMIT_NAME_BYTES), nullptr);
-    assert_refused(LOCKS, long_value(query, sizeof query, "holder", LIMIT_NAME_BYTES + 1), nullptr, 400, "invalid_field",
-                   "holder");
+    assert_refused(LOCKS, long_value(query, sizeof query, "holder", LIMIT_NAME_BYTES + 1), nullptr, 400,
+                   "invalid_field", "holder");
     assert_taken(LOCKS, "holder=!~", nullptr);
     static const char *const wrong[] = {"", "=", "= ", "=a b", "=a\n", "=\x7f", "=\xc3\xa4"};
     assert_values_refused(LOCKS, "", "holder", wrong, _Countof(wrong));

@@ -109,8 +109,8 @@ static void each_fields_place_is_named(void **state)
     /* Duplicate keys outside the locks' own fields. */
     assert_refused(RENEW_BATCH, nullptr, "{\"locks\":[{\"schedule_id\":\"a\",\"token\":1}],\"locks\":[]}", 400,
                    "invalid_field", "locks");
-    assert_refused(RENEW_BATCH, nullptr, "{\"locks\":[{\"schedule_id\":\"a\",\"token\":1}],\"x\":{\"y\":1,\"y\":1}}", 400,
-                   "invalid_field", "x");
+    assert_refused(RENEW_BATCH, nullptr, "{\"locks\":[{\"schedule_id\":\"a\",\"token\":1}],\"x\":{\"y\":1,\"y\":1}}",
+                   400, "invalid_field", "x");
     assert_refused(RENEW_BATCH, nullptr, "{\"x\":[{},{\"y\":1,\"y\":1}],\"locks\":[]}", 400, "invalid_field", "x");
     assert_refused(RENEW_BATCH, nullptr, "{\"locks\":[[{\"y\":1,\"y\":1}]]}", 400, "invalid_field", "locks[0]");
     assert_refused(RENEW_BATCH, nullptr, "{\"locks\":[{},\"\\u0000\"]}", 400, "invalid_field", "locks[1]");

@@ -25,7 +25,8 @@ static void every_route_is_found(void **state)
         assert_slice(parsed.request.schedule_id, is_schedule ? "a" : nullptr);
         bool is_host = strstr(rows[i].path, "{host}") != nullptr;
         assert_slice(parsed.request.host, is_host ? "a" : nullptr);
-        assert_slice(parsed.request.name, strchr(rows[i].path, '{') == nullptr || is_schedule || is_host ? nullptr : "a");
+        assert_slice(parsed.request.name,
+                     strchr(rows[i].path, '{') == nullptr || is_schedule || is_host ? nullptr : "a");
         assert_int_equal(parsed.request.command.kind != 0 || parsed.request.n_acquisitions > 0,
                          rows[i].kind == API_KIND_WRITE);
         assert_int_equal(api_route_kind(rows[i].route), rows[i].kind);

@@ -35,8 +35,9 @@ static void programs_pass_whatever_host_they_name(void **state)
 {
     (void)state;
     static const struct row rows[] = {
-        {"evil.example", nullptr, nullptr, nullptr},    {"evil.example", nullptr, nullptr, "curl/7.88.1"}, {nullptr, nullptr, nullptr, nullptr},
-        {"", nullptr, nullptr, "python-requests/2"}, {"h", nullptr, nullptr, "like Mozilla/5.0"},
+        {"evil.example", nullptr, nullptr, nullptr}, {"evil.example", nullptr, nullptr, "curl/7.88.1"},
+        {nullptr, nullptr, nullptr, nullptr},        {"", nullptr, nullptr, "python-requests/2"},
+        {"h", nullptr, nullptr, "like Mozilla/5.0"},
     };
     for (size_t i = 0; i < _Countof(rows); i++) {
         assert_null(refuse(&rows[i]));

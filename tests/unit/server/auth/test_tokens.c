@@ -170,7 +170,8 @@ static void a_wrong_line_is_named_and_not_repeated(void **state)
         struct tokens *tokens;
         assert_int_equal(tokens_parse(slice_of(wrong[i].line), &tokens, &error), ERROR_INVALID);
         assert_null(tokens);
-        if (strncmp(error.text, wrong[i].says, strlen(wrong[i].says)) != 0 || strstr(error.text, "SECRET ") != nullptr) {
+        if (strncmp(error.text, wrong[i].says, strlen(wrong[i].says)) != 0 ||
+            strstr(error.text, "SECRET ") != nullptr) {
             assert_string_equal(error.text, wrong[i].says);
         }
     }

@@ -11,10 +11,7 @@
 #include "core/model/feature_version.h"
 #include "fixture.h"
 
-#define TEXT(text)                                                                                                     \
-    {                                                                                                                  \
-        .base = (const uint8_t *)(text), .len = sizeof(text) - 1                                                       \
-    }
+#define TEXT(text) {.base = (const uint8_t *)(text), .len = sizeof(text) - 1}
 
 static const struct command commands[] = {
     {COMMAND_PUT_FREEZE, .put_freeze = {TEXT("db.*"), TEXT("ops"), TEXT("why"), .ttl_ms = 5000},

@@ -12,19 +12,13 @@
 #include "core/model/feature_version.h"
 #include "fixture.h"
 
-#define TEXT(text)                                                                                                     \
-    {                                                                                                                  \
-        .base = (const uint8_t *)(text), .len = sizeof(text) - 1                                                       \
-    }
-#define DEFINITION                                                                                                     \
-    {                                                                                                                  \
-        .every_ms = 60000, .timezone = TEXT("UTC"), .max_attempts = 1                                                  \
-    }
+#define TEXT(text) {.base = (const uint8_t *)(text), .len = sizeof(text) - 1}
+#define DEFINITION {.every_ms = 60000, .timezone = TEXT("UTC"), .max_attempts = 1}
 #define REPORT                                                                                                         \
-    {                                                                                                                  \
-        .version = TEXT("1.0"), .forget_after_ms = 1000, .jobs = TEXT("db.a\ndb.b\n"),                                 \
-        .cannot_start = TEXT("db.b not found\n")                                                                       \
-    }
+    {.version = TEXT("1.0"),                                                                                           \
+     .forget_after_ms = 1000,                                                                                          \
+     .jobs = TEXT("db.a\ndb.b\n"),                                                                                     \
+     .cannot_start = TEXT("db.b not found\n")}
 
 static const struct command commands[] = {
     {COMMAND_HEARTBEAT,

@@ -114,7 +114,8 @@ static const char *row_mistake(const struct layout *layout, const struct field *
         return nullptr;
     }
     bool is_message = proto->type == PROTOBUF_C_TYPE_MESSAGE;
-    if (is_message ? field->layout == nullptr || field->layout->descriptor != proto->descriptor : field->layout != nullptr) {
+    if (is_message ? field->layout == nullptr || field->layout->descriptor != proto->descriptor
+                   : field->layout != nullptr) {
         return "its nested layout is not that of its message";
     }
     if (is_message && proto->label == PROTOBUF_C_LABEL_OPTIONAL && field->flag.size == 0 && !field->is_pointer &&

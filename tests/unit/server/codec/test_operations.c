@@ -181,7 +181,8 @@ static void a_frame_that_would_take_more_memory_than_it_may_is_refused(void **st
     for (size_t limit = needed / 16; limit < needed; limit += needed / 16) {
         arena_close(&f->arena);
         arena_init(&f->arena, limit);
-        assert_int_not_equal(frame_decode(frame.kind, buffer_slice(&f->body), &f->arena, &f->frame, nullptr), ERROR_NONE);
+        assert_int_not_equal(frame_decode(frame.kind, buffer_slice(&f->body), &f->arena, &f->frame, nullptr),
+                             ERROR_NONE);
         assert_true(f->arena.used <= limit);
     }
 }

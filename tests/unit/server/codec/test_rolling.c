@@ -10,18 +10,15 @@
 #include "core/model/feature_version.h"
 #include "fixture.h"
 
-#define NOW_S 1767225600
-#define TEXT(text)                                                                                                     \
-    {                                                                                                                  \
-        .base = (const uint8_t *)(text), .len = sizeof(text) - 1                                                       \
-    }
-#define HOURLY .declaration.definition = {.every_ms = 3600000, .timezone = TEXT("UTC"), .max_attempts = 1}
+#define NOW_S      1767225600
+#define TEXT(text) {.base = (const uint8_t *)(text), .len = sizeof(text) - 1}
+#define HOURLY     .declaration.definition = {.every_ms = 3600000, .timezone = TEXT("UTC"), .max_attempts = 1}
 #define MEMBER                                                                                                         \
     .has_constraints = true,                                                                                           \
     .constraints = {TEXT("j"), TEXT("ring"), .pause_ms = 9, .parallel = PARALLEL_ALL, .halts = true}
 #define ASKS(id, host)                                                                                                 \
     TEXT(id), TEXT(host), .occurrence = TEXT("trigger-1"), .idempotency_key = TEXT("k"), .has_ttl = true,              \
-                          .ttl_ms = 90000
+        .ttl_ms = 90000
 
 static const struct command rolling_commands[] = {
     {COMMAND_PUT_TIMETABLE, .put_timetable = {TEXT("j@a"), TEXT("a"), HOURLY, MEMBER}},
@@ -80,11 +77,11 @@ static const struct command script_commands[] = {
 
 /* Two hosts that declare different times ask for two firings each, in turns. */
 #define ASKS_EVERY(host, period_s, instant, at_s)                                                                      \
-    TEXT("c"), TEXT(host),                                                                                             \
-        .occurrence = TEXT(instant), .idempotency_key = TEXT(instant), .has_ttl = true, .ttl_ms = 90000,               \
+    TEXT("c"), TEXT(host), .occurrence = TEXT(instant), .idempotency_key = TEXT(instant), .has_ttl = true,             \
+        .ttl_ms = 90000,                                                                                               \
         .declaration =                                                                                                 \
             &(const struct declaration){                                                                               \
-                .definition = {.every_ms = (period_s)*1000L, .timezone = TEXT("UTC"), .max_attempts = 1}},             \
+                .definition = {.every_ms = (period_s) * 1000L, .timezone = TEXT("UTC"), .max_attempts = 1}},           \
         .facts.hash = 1, .facts.own = {NOW_S + (at_s) - (period_s), NOW_S + (at_s), NOW_S + (at_s) + (period_s)}
 
 static const struct command side_commands[] = {
@@ -114,12 +111,9 @@ struct script {
 };
 
 static const struct script scripts[] = {
-    {RULES_VERSION_ROLLING, rolling_commands, _Countof(rolling_commands), "entry_rolling",
-     "chunks_rolling"},
-    {RULES_VERSION_ROUNDS, round_commands, _Countof(round_commands), "entry_rounds",
-     "chunks_rounds"},
-    {RULES_VERSION_PLANNED_EXPIRY, script_commands, _Countof(script_commands), "entry_scripts",
-     "chunks_scripts"},
+    {RULES_VERSION_ROLLING, rolling_commands, _Countof(rolling_commands), "entry_rolling", "chunks_rolling"},
+    {RULES_VERSION_ROUNDS, round_commands, _Countof(round_commands), "entry_rounds", "chunks_rounds"},
+    {RULES_VERSION_PLANNED_EXPIRY, script_commands, _Countof(script_commands), "entry_scripts", "chunks_scripts"},
     {RULES_VERSION_SIDES, side_commands, _Countof(side_commands), "entry_sides", "chunks_sides"},
     {12, seen_commands, _Countof(seen_commands), "entry_seen", "chunks_seen"},
 };

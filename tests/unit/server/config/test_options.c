@@ -106,17 +106,9 @@ static void every_flag_is_understood_in_both_forms(void **state)
 static void flags_override_the_environment(void **state)
 {
     (void)state;
-    static const char *const rows[] = {"BATON_NODE",
-                                       "from-env",
-                                       "BATON_DATA_DIR",
-                                       "/env",
-                                       "BATON_INSECURE",
-                                       "1",
-                                       "BATON_LOG_LEVEL",
-                                       "",
-                                       "BATON_COMMIT_TIMEOUT",
-                                       "777",
-                                       nullptr};
+    static const char *const rows[] = {
+        "BATON_NODE",      "from-env", "BATON_DATA_DIR",       "/env", "BATON_INSECURE", "1",
+        "BATON_LOG_LEVEL", "",         "BATON_COMMIT_TIMEOUT", "777",  nullptr};
     struct options options;
     struct error_text error;
     environment_rows = rows;

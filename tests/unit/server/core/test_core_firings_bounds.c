@@ -10,8 +10,6 @@
 #include "firings.h"
 #include "specimen.h"
 
-#define COUNT(array) _Countof(array)
-
 /* ---- images ---- */
 
 static struct firing_image records[FIRINGS_MAX + 1];
@@ -127,7 +125,7 @@ static void images_out_of_bounds_are_refused(void **state)
 {
     (void)state;
     static const struct change changes[] = {HOSTILE(CHANGE_ROW)};
-    expect_hostile(specimen_open, changes, COUNT(changes));
+    expect_hostile(specimen_open, changes, _Countof(changes));
 }
 
 /* The specimen has two sides. Further entries of `sides` are copies of the second. */
@@ -178,8 +176,8 @@ static void only_sound_sides_are_loaded(void **state)
     (void)state;
     static const struct change unsound[] = {UNSOUND_SIDES(CHANGE_ROW)};
     static const struct change sound[] = {SOUND_SIDES(CHANGE_ROW)};
-    expect_hostile(sided_specimen_open, unsound, COUNT(unsound));
-    expect_sound(sided_specimen_open, sound, COUNT(sound));
+    expect_hostile(sided_specimen_open, unsound, _Countof(unsound));
+    expect_sound(sided_specimen_open, sound, _Countof(sound));
 }
 
 static void endless_specimen_open(struct specimen *specimen)
@@ -208,7 +206,7 @@ static void a_grant_without_a_deadline_has_no_other_terms(void **state)
 {
     (void)state;
     static const struct change changes[] = {NOT_ENDLESS(CHANGE_ROW)};
-    expect_hostile(endless_specimen_open, changes, COUNT(changes));
+    expect_hostile(endless_specimen_open, changes, _Countof(changes));
 }
 
 /* ---- commands ---- */
@@ -309,7 +307,7 @@ static void a_lock_token_changes_timetables_but_not_as_an_admin(void **state)
              .put_timetable = {.schedule_id = TEXT("job"), .holder = TEXT("h"), .declaration.is_admin = is_admin}},
             {.kind = COMMAND_DELETE_TIMETABLE, .delete_timetable = {TEXT("job"), TEXT("h"), .is_admin = is_admin}},
         };
-        for (size_t i = 0; i < COUNT(commands); i++) {
+        for (size_t i = 0; i < _Countof(commands); i++) {
             assert_int_equal(permit_refuse(&permit, &commands[i]) != nullptr, is_admin);
         }
     }
@@ -322,7 +320,7 @@ static void only_the_exact_name_of_a_trigger_runs_it(void **state)
     struct fixture f;
     firings_open_with(&f, MINUTELY);
     expect_code(firings_trigger(&f, "k"), OUTCOME_DONE);
-    for (size_t i = 0; i < COUNT(others); i++) {
+    for (size_t i = 0; i < _Countof(others); i++) {
         (void)fixture_run(&f, others[i], RUN_SUCCEEDED);
         assert_int_equal(firings_record(&f, 0).record.state, FIRING_OPEN);
     }
@@ -371,7 +369,7 @@ static void nothing_out_of_bounds_is_answered_without_an_entry(void **state)
     contexts[1].now_ms = UINT64_MAX;
     contexts[2].wall_ms = INT64_MAX;
     assert_true(lock_table_refuses(f.table, &f.context, &acquire.acquire, &outcome));
-    for (size_t i = 0; i < COUNT(contexts); i++) {
+    for (size_t i = 0; i < _Countof(contexts); i++) {
         assert_false(lock_table_refuses(f.table, &contexts[i], &acquire.acquire, &outcome));
     }
     struct command command = firings_put_command(&f, "h1", (struct declaration){.definition = every(MINUTELY)});

@@ -14,8 +14,7 @@
 #include <string.h>
 #include <time.h>
 
-#define COUNT(array) _Countof(array)
-#define CHRISTMAS_S  1798167600 /* 2026-12-25T03:00:00Z */
+#define CHRISTMAS_S 1798167600 /* 2026-12-25T03:00:00Z */
 
 enum { TEXT_BYTES = 96, ROUNDS = 50000 };
 
@@ -62,7 +61,7 @@ static void spellings_of_one_instant(void **state)
         "2026w525T03Z",
         "+002026-12-25T03:00:00Z",
     };
-    for (size_t i = 0; i < COUNT(texts); i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         struct instant instant;
         expect_instant(texts[i], (struct instant){CHRISTMAS_S, 0});
         assert_false(instant_parse_rfc3339(slice_of(texts[i]), &instant));
@@ -132,7 +131,7 @@ static void near_misses_are_strings(void **state)
         "+026-01-01T03Z",
         "+0002026-01-01T03Z",
     };
-    for (size_t i = 0; i < COUNT(texts); i++) {
+    for (size_t i = 0; i < _Countof(texts); i++) {
         struct instant instant;
         if (instant_parse(slice_of(texts[i]), &instant)) {
             fail_msg("\"%s\" isn't an instant", texts[i]);
@@ -158,12 +157,12 @@ static struct instant draw_spelling(uint64_t *seed, char text[TEXT_BYTES])
         const char *format;
         int unit_s;
     } times[] = {{"T%H:%M:%S", 1}, {"T%H:%M:%S", 1}, {"T%H%M%S", 1}, {"T%H:%M", 60}, {"T%H%M", 60}, {"T%H", 3600}};
-    int64_t form = draw(seed, COUNT(times));
+    int64_t form = draw(seed, _Countof(times));
     time_t local = -30578688000 + draw(seed, 283900000000);
     local -= (local % times[form].unit_s + times[form].unit_s) % times[form].unit_s;
     struct tm tm;
     assert_non_null(gmtime_r(&local, &tm));
-    size_t len = strftime(text, TEXT_BYTES, dates[draw(seed, COUNT(dates))], &tm);
+    size_t len = strftime(text, TEXT_BYTES, dates[draw(seed, _Countof(dates))], &tm);
     len += strftime(text + len, TEXT_BYTES - len, times[form].format, &tm);
 
     int thousandths = draw(seed, 2) == 0 ? 0 : (int)draw(seed, 1000);
@@ -173,7 +172,7 @@ static struct instant draw_spelling(uint64_t *seed, char text[TEXT_BYTES])
     int64_t ms = (int64_t)thousandths * times[form].unit_s;
 
     static const char *const offsets[] = {"Z", "%c%02d", "%c%02d%02d", "%c%02d:%02d"};
-    int64_t offset = draw(seed, COUNT(offsets));
+    int64_t offset = draw(seed, _Countof(offsets));
     /* "T03-15" is ambiguous, so it is not parsed as an instant. */
     bool could_be_minutes = times[form].unit_s == 3600 && thousandths == 0 && offset == 1;
     int sign = draw(seed, 2) == 0 || could_be_minutes ? 1 : -1;

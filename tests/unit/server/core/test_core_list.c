@@ -121,7 +121,7 @@ static void put(struct scene *scene, const char *id, uint32_t slots)
     expect_code(&outcome, OUTCOME_DONE);
 }
 
-static void delete (struct scene *scene, const char *id)
+static void delete(struct scene *scene, const char *id)
 {
     struct command command = {.kind = COMMAND_DELETE_SCHEDULE};
     command.delete_schedule = (struct delete_schedule_command){.schedule_id = slice_of(id)};
@@ -159,7 +159,7 @@ static void change_something(struct scene *scene)
     } else if (kind < 90) {
         put(scene, id, (uint32_t)(1 + draw_below(scene, HOLDERS)));
     } else if (kind < 94) {
-        delete (scene, id);
+        delete(scene, id);
     } else {
         revoke(scene, id, draw_below(scene, 2) == 0 ? 0 : draw_token(scene, id), draw_below(scene, 2) == 0);
     }

@@ -34,7 +34,8 @@ static void each_slot_is_granted_to_one_holder(void **state)
     for (size_t i = 0; i < 3; i++) {
         expect_text(outcome->holders[i].holder, by_end[i]);
         expect_text(outcome->holders[i].occurrence, by_end[i]);
-        expect_text(outcome->holders[i].metadata, nullptr); /* omitted: with many slots it would dominate the response */
+        expect_text(outcome->holders[i].metadata,
+                    nullptr); /* omitted: with many slots it would dominate the response */
         assert_int_equal(outcome->holders[i].remaining_ms, (i + 1) * MINUTE_MS);
     }
     struct schedule_view view;

@@ -347,7 +347,7 @@ static void a_timetable_has_the_marker_while_a_host_declares_it(void **state)
 {
     (void)state;
     static const char *const steps[][3] = {
-        {"h1", PLAIN, PLAIN},  {"h2", MARKED, MARKED}, {"h1", PLAIN, MARKED},  {"h3", MARKED, MARKED},
+        {"h1", PLAIN, PLAIN},  {"h2", MARKED, MARKED}, {"h1", PLAIN, MARKED},     {"h3", MARKED, MARKED},
         {"h2", PLAIN, MARKED}, {"h3", PLAIN, PLAIN},   {nullptr, MARKED, MARKED}, {nullptr, PLAIN, PLAIN},
     };
     struct fixture f;

@@ -141,14 +141,10 @@ static void a_member_of_another_cluster_is_reported_only_if_authentic(void **sta
         const char *certified; /* NULL: no TLS */
         bool is_reported;
     } cases[] = {
-        {nullptr, nullptr, nullptr, nullptr, true},
-        {TEST_KEY, TEST_KEY, nullptr, nullptr, true},
-        {other_key, TEST_KEY, other_key, nullptr, true},
-        {nullptr, nullptr, nullptr, "n1", true},
-        {other_key, TEST_KEY, nullptr, "n1", true},
-        {other_key, TEST_KEY, nullptr, nullptr, false},
-        {nullptr, TEST_KEY, nullptr, nullptr, false},
-        {nullptr, nullptr, nullptr, "n3", false},
+        {nullptr, nullptr, nullptr, nullptr, true},      {TEST_KEY, TEST_KEY, nullptr, nullptr, true},
+        {other_key, TEST_KEY, other_key, nullptr, true}, {nullptr, nullptr, nullptr, "n1", true},
+        {other_key, TEST_KEY, nullptr, "n1", true},      {other_key, TEST_KEY, nullptr, nullptr, false},
+        {nullptr, TEST_KEY, nullptr, nullptr, false},    {nullptr, nullptr, nullptr, "n3", false},
     };
     for (size_t i = 0; i < _Countof(cases); i++) {
         struct pair pair;

@@ -3,7 +3,6 @@
 #ifndef BATON_TESTS_PEER_UV_WORLD_H
 #define BATON_TESTS_PEER_UV_WORLD_H
 
-#include <stdbool.h>
 #include <uv.h>
 
 #include "base/loop.h"

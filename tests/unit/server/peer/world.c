@@ -484,7 +484,8 @@ void world_open(struct world *world)
 void world_close(struct world *world)
 {
     world_reap(world);
-    CHECK(world->timers == nullptr && world->posts == nullptr && world->listeners == nullptr && world->connections == nullptr);
+    CHECK(world->timers == nullptr && world->posts == nullptr && world->listeners == nullptr &&
+          world->connections == nullptr);
 }
 
 /* ---- raw ---- */

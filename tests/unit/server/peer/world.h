@@ -5,7 +5,6 @@
 #ifndef BATON_TESTS_PEER_WORLD_H
 #define BATON_TESTS_PEER_WORLD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -8,10 +8,7 @@
 
 #include "problems/job.h"
 
-#define S(text)                                                                                                        \
-    {                                                                                                                  \
-        .base = (const uint8_t *)(text), .len = sizeof(text) - 1                                                       \
-    }
+#define S(text)      {.base = (const uint8_t *)(text), .len = sizeof(text) - 1}
 #define PROBLEM(why) .history.problem.view.record.reason = FIRING_REASON_##why
 #define OPEN_PROBLEM .history.problem.view.record.state = FIRING_OPEN
 #define WITH_AGENT   .has_agent = true, .has_timetable = true
@@ -201,7 +198,10 @@ static const struct row rows[] = {
     {"waits for a parent", "baton history p", "baton trigger p", {CHILD, .cause.parent.may_still_run = true}},
     {"rerun", "baton history j", "baton trigger j", {CHILD, .cause.retry.pending.is_running = true}},
     {"rerun", "baton trigger j --seen 2", nullptr, {FAILING(DEPENDENCY), WITH_AGENT, PLANNED}},
-    {"rerun", "baton trigger j --seen 2", nullptr, {FAILING(HALTED), WITH_AGENT, PLANNED, .cause.is_rerun_blocked = true}},
+    {"rerun",
+     "baton trigger j --seen 2",
+     nullptr,
+     {FAILING(HALTED), WITH_AGENT, PLANNED, .cause.is_rerun_blocked = true}},
     {"rerun", "baton hosts --prefix j", "baton trigger j", {RESULT_IS_UNKNOWN, WITH_AGENT}},
     {"script has to run",
      "baton history j",
@@ -246,7 +246,8 @@ static void each_status_gets_its_advice(void **state)
         assert_string_equal(rule != nullptr ? rule : "none", row->rule != nullptr ? row->rule : "none");
         struct advice advice = job_advice(&job);
         expect_command(advice.has_action, &advice.action, row->next);
-        expect_command(advice.purpose != nullptr, &advice.alternative, row->alternative != nullptr ? row->alternative : "");
+        expect_command(advice.purpose != nullptr, &advice.alternative,
+                       row->alternative != nullptr ? row->alternative : "");
         advice_close(&advice);
     }
 }

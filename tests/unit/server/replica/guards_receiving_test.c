@@ -114,8 +114,8 @@ static void guard_01_looks_again_when_a_held_install_is_delivered(void **state)
 
 static void receive_from_the_beginning(struct rig *rig, unsigned off)
 {
-    const struct rig_item items[] = {{1, 0, "vvv"}, {2, 2, nullptr}, {2, 3, nullptr}, {2, 4, nullptr},
-                                     {2, 5, nullptr},  {3, 6, nullptr}, {3, 7, nullptr}};
+    const struct rig_item items[] = {{1, 0, "vvv"},   {2, 2, nullptr}, {2, 3, nullptr}, {2, 4, nullptr},
+                                     {2, 5, nullptr}, {3, 6, nullptr}, {3, 7, nullptr}};
     open_behind_snapshot(rig, off);
     rig_receive_append(rig, (struct rig_append_entries){.from = 2, .term = 3, .commit = 5, .items = items, .n = 7});
 }

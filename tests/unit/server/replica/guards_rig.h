@@ -10,7 +10,6 @@
 #define BATON_TESTS_REPLICA_GUARDS_RIG_H
 
 #include <raft.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "replica/libraft/workarounds.h"
@@ -20,7 +19,7 @@
 #define RIG_REQUESTS    128u
 #define RIG_ELECTION_MS 300u
 #define RIG_NEVER       (1u << 30)
-#define RIG_OFF(guard)  (1u << ((guard)-1))
+#define RIG_OFF(guard)  (1u << ((guard) - 1))
 
 struct rig_item { /* an entry; with `members` it is a RAFT_CHANGE */
     raft_term term;

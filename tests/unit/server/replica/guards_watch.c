@@ -124,7 +124,8 @@ static void on_tick(struct raft_io *io)
 static void check_entries(const struct raft_append_entries *append)
 {
     const uint8_t *batch = append->n_entries == 0 ? nullptr : append->entries[0].batch;
-    const uint8_t *at = append->n_entries == 0 ? nullptr : append->entries[0].buf.base; /* guard 2 may have cut some off */
+    const uint8_t *at =
+        append->n_entries == 0 ? nullptr : append->entries[0].buf.base; /* guard 2 may have cut some off */
     if (at < batch) {
         broken("recv: the first payload isn't in the batch");
     }
@@ -140,7 +141,8 @@ static void on_recv(struct raft_io *io, struct raft_message *message)
 {
     struct watch *watch = of_io(io);
     const struct raft_server *server = guards_server(watch->raft, message->server_id);
-    if (server == nullptr || message->server_address == nullptr || strcmp(server->address, message->server_address) != 0) {
+    if (server == nullptr || message->server_address == nullptr ||
+        strcmp(server->address, message->server_address) != 0) {
         broken("recv: id and address are not those of the configuration");
     }
     if (message->type == RAFT_APPEND_ENTRIES) {

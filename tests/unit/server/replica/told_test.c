@@ -55,9 +55,9 @@ static void every_node_tells_the_same_events(void **state)
     cluster_wait(&cluster, 10000, all_have_applied, &cluster, "all to have applied it");
     for (unsigned i = 0; i < 3; i++) {
         const struct told *told = &cluster.nodes[i].told;
-        static const uint64_t kinds[] = {
-            [EVENT_GRANTED] = 3, [EVENT_RENEWED] = 1, [EVENT_RELEASED] = 1, [EVENT_EXPIRED] = 1,
-            [EVENT_REVOKED] = 1, [EVENT_POLICY] = 1,  [EVENT_GROUP] = 1,    [EVENT_FREEZE] = 1};
+        static const uint64_t kinds[] = {[EVENT_GRANTED] = 3, [EVENT_RENEWED] = 1, [EVENT_RELEASED] = 1,
+                                         [EVENT_EXPIRED] = 1, [EVENT_REVOKED] = 1, [EVENT_POLICY] = 1,
+                                         [EVENT_GROUP] = 1,   [EVENT_FREEZE] = 1};
         for (unsigned kind = 0; kind <= EVENT_FREEZE; kind++) {
             assert_int_equal(told->kinds[kind], kinds[kind]);
         }

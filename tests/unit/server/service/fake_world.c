@@ -210,7 +210,8 @@ size_t exchange_streamed_times(const struct exchange *exchange, const char *text
 {
     size_t n = 0;
     CHECK(exchange->is_stream);
-    for (const char *at = strstr((const char *)exchange->streamed.base, text); at != nullptr; at = strstr(at + 1, text)) {
+    for (const char *at = strstr((const char *)exchange->streamed.base, text); at != nullptr;
+         at = strstr(at + 1, text)) {
         n++;
     }
     return n;

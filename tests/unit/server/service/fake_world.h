@@ -4,7 +4,6 @@
 #ifndef BATON_TESTS_NODE_FAKE_WORLD_H
 #define BATON_TESTS_NODE_FAKE_WORLD_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

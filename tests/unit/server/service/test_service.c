@@ -419,7 +419,8 @@ static void past_the_bound_of_give_backs_a_grant_stays(void **state)
         hang_up(&f, &exchange, &outcome, nullptr);
         assert_int_equal(exchange.status, 504);
         exchange_close(&exchange);
-        fake_replica_decide(&f.replica, OPERATION_NO_LEADER, nullptr); /* the give-back now waits for its next attempt */
+        fake_replica_decide(&f.replica, OPERATION_NO_LEADER,
+                            nullptr); /* the give-back now waits for its next attempt */
     }
     hang_up(&f, &exchange, &outcome, nullptr);
     assert_int_equal(exchange.status, 201);
