@@ -68,11 +68,11 @@ static size_t fill_cancels(const struct waiters *waiters, uint64_t member_id, ui
  * is tried again in the event loop's next turn. If the stream is lost, `wait_cancel_stream_lost` ends those waiters. */
 void wait_cancel_send(struct replica *replica)
 {
-    uint64_t numbers[LIMIT_CANCELS];
     struct waiters *waiters = replica->waiters;
     while (waiters->cancelled.first != nullptr) {
         struct member *member =
             member_by_id(replica, OWNER_OF(waiters->cancelled.first, struct waiter, turn)->member_id);
+        uint64_t numbers[LIMIT_CANCELS]; /* in the loop, or every turn of the event loop would pay for zeroing it */
         struct frame frame = {.kind = FRAME_CANCEL, .cancel = {.numbers = numbers}};
         if (member == nullptr || member->peer == nullptr) {
             return;
