@@ -6,11 +6,10 @@
 #
 # A tool on the PATH is used if it is new enough. Otherwise micromamba installs it from conda-forge into build/toolchain, or into
 # $BATON_TOOLCHAIN. That needs no root, and only the first run needs a network. The folder can be moved.
+# If the checkout's path has a space or a colon, the default is ~/.cache/baton/toolchain.
 # The compiler uses the system's headers and libraries, which deps.sh installs.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
-home=${BATON_TOOLCHAIN:-$root/build/toolchain}
-[ -z "${home##/*}" ] || home=$PWD/$home
 
 gcc_version=16
 clang_version=22
@@ -23,6 +22,19 @@ say() {
 fail() {
     say "$@"
     exit 1
+}
+
+# is_usable FOLDER: CMake finds no library of the system if GCC's path has a space, and the PATH can't hold a colon.
+is_usable() {
+    case $1 in *[\ :]*) return 1 ;; esac
+}
+
+default_home() {
+    if is_usable "$root"; then
+        echo "$root/build/toolchain"
+    else
+        echo "${XDG_CACHE_HOME:-${HOME:-}/.cache}/baton/toolchain"
+    fi
 }
 
 # ---- the tools on the PATH ----
@@ -175,6 +187,8 @@ case $(uname -sm) in
 *) platform= ;;
 esac
 
+home=${BATON_TOOLCHAIN:-$(default_home)}
+[ -z "${home##/*}" ] || home=$PWD/$home
 needed=$(compiler_folder)
 has_cmake || needed="$needed cmake-$cmake_version"
 for tool in $needed; do
@@ -185,7 +199,7 @@ done
 ! "$only_check" || exit 0
 
 for tool in $needed; do
-    case $home in *:*) fail "a folder on the PATH can't have a colon in its name. Set BATON_TOOLCHAIN to another folder than $home" ;; esac
+    is_usable "$home" || fail "the tools can't be installed in '$home'. Set BATON_TOOLCHAIN to a path without a space or a colon"
     [ -d "$home/$tool/bin" ] || install "$tool"
     PATH=$home/$tool/bin:$PATH
 done

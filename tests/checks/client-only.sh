@@ -73,8 +73,7 @@ builds_with_musl() {
         /usr/include/linux /usr/include/asm-generic "$mine/include" &&
         cp -rs "$architecture/asm" "$architecture/openssl" "$mine/include" || return 1
     export REALGCC=gcc # musl-gcc would call Debian's own
-    ln -s "$(dirname "$(gcc -print-libgcc-file-name)")" "$mine/libgcc" || return 1 # musl-gcc fails on a space in that path
-    configure musl libcrypto -DCMAKE_C_COMPILER=musl-gcc -DCMAKE_C_FLAGS="-O0 -B$mine/libgcc -idirafter $mine/include" \
+    configure musl libcrypto -DCMAKE_C_COMPILER=musl-gcc -DCMAKE_C_FLAGS="-O0 -idirafter $mine/include" \
         -DCMAKE_EXE_LINKER_FLAGS=-Wl,--allow-shlib-undefined -DCMAKE_SHARED_LINKER_FLAGS=-Wl,--no-undefined &&
         cmake --build "$build" && readelf -l "$build/bin/baton" | grep ld-musl
 }

@@ -11,7 +11,7 @@ mine=$(mktemp -d) || exit 1
 trap 'rm -rf "$mine"' EXIT
 . "$root/tests/checks.sh"
 checkout="$mine/my checkout"
-unset BATON_TOOLCHAIN
+export BATON_TOOLCHAIN="$mine/toolchain"
 builder=$("$root/tests/deploy/containers/micromamba.sh" --name)
 cd "$root" && mkdir "$checkout" "$mine/bin" && cp --parents deploy/*.sh tests/*.sh "$checkout" && cd "$checkout" || exit 1
 for tool in awk cat chown cksum cut date dirname getconf grep head id ls mkdir mktemp rm sed sleep sort tail tar tr uname; do

@@ -11,7 +11,8 @@ trap 'rm -rf "$mine"' EXIT
 . "$root/tests/checks.sh"
 export mine real_cc real_path="$PATH"
 unset BATON_TOOLCHAIN
-checkout="$mine/my checkout"
+export XDG_CACHE_HOME="$mine/cache"
+checkout=$mine/checkout
 
 # mock NAME: standard input is its script.
 mock() {
@@ -108,6 +109,11 @@ survives_a_move() {
         toolchain --check && chosen cmake && chosen cc -fsanitize=address | grep -F -- "-rpath -Xlinker $(pwd -P)/build/toolchain/"
 }
 
+avoids_spaces() {
+    system 12 4.4.0 && mock_micromamba && mv "$checkout" "$mine/my checkout" && cd "$mine/my checkout" &&
+        toolchain | grep "^$XDG_CACHE_HOME/baton/toolchain/" && ! BATON_TOOLCHAIN=tools toolchain && installations 1
+}
+
 starts_over() {
     system 12 4.4.0 && mock_micromamba && touch "$mine/interrupt" && ! toolchain && chosen cc && installations 2
 }
@@ -141,6 +147,7 @@ check 'micromamba installs only the tool that is too old' installs_only_cmake
 check 'it installs the compiler for x86-64' installs_for x86_64 linux-64
 check 'and for arm64' installs_for aarch64 linux-aarch64
 check 'installed tools need no micromamba, and can be moved' survives_a_move
+check 'they are never installed below a path with a space' avoids_spaces
 check 'an interrupted installation starts over' starts_over
 check 'two runs at once install each tool once' installs_once
 check 'a build folder is reset if its compiler is too old or gone' resets_old_builds
