@@ -16,7 +16,7 @@ libgcc_origin() {
     fi
 }
 
-# Every Debian has the package libgcc-s1, and so the text of the exception.
+# Every Debian has the package libgcc-s1, and so the text of the exception. Its own folder is a link, which a slim image may lack.
 libgcc_notice() {
     cat <<END
 
@@ -26,7 +26,8 @@ libgcc is the runtime library of GCC (https://gcc.gnu.org/). This copy is from $
 It is copyright the Free Software Foundation, Inc., and under the GNU General Public License 3 or later, with this exception:
 
 END
-    sed -n '/^GCC RUNTIME LIBRARY EXCEPTION/,/^requirements of the license of GCC/p' /usr/share/doc/libgcc-s1/copyright
+    sed -n '/^GCC RUNTIME LIBRARY EXCEPTION/,/^requirements of the license of GCC/p' \
+        "/usr/share/doc/$(dpkg-query -W -f '${source:Package}' "libgcc-s1:$(dpkg --print-architecture)")-base/copyright"
 }
 
 if [ "${1:-}" = --libgcc ]; then
