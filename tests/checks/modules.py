@@ -94,7 +94,7 @@ def check_table(table: Table, files: Files) -> Iterator[str]:
 def check_locations(page: str, side: str, files: Files) -> Iterator[str]:
     """A definition starts in the first column and has a body, unlike a call or a declaration."""
     for name, function in LOCATION.findall(page):
-        definition = rf"^(?:\w[\w *]*[ *])?{function}\([^;{{]*\)\n\{{"
+        definition = rf"^(?:\[\[\w+\]\] )?(?:\w[\w *]*[ *])?{function}\([^;{{]*\)\n\{{"
         if not re.search(definition, files.get(f"{side}/{name}", ""), re.MULTILINE):
             yield f"the docs name {function}, which {side}/{name} does not define"
 
@@ -186,7 +186,7 @@ def self_test() -> None:
         assert expected in "".join(check_sources(table, tree | change)), expected
     assert "cycle" in "".join(check_table(table | {"server/a/b": {"server/c"}}, tree))
     assert "no source files" in "".join(check_table(table | {"server/c": {"server/d"}}, tree))
-    source = {"server/a/x.c": "void g(void);\nstatic int *do_f(int a,\n    int b)\n{\n    h();\n}\n"}
+    source = {"server/a/x.c": "void g(void);\n[[nodiscard]] static int *do_f(int a,\n    int b)\n{\n    h();\n}\n"}
     assert not list(check_locations("`a/x.c:do_f`", "server", source))
     for location in ("`a/x.c:f`", "`a/x.c:g`", "`a/x.c:h`", "`a/y.c:do_f`"):
         assert list(check_locations(location, "server", source)), location
