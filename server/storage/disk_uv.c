@@ -394,16 +394,22 @@ static int probe_open(int directory)
     return fd;
 }
 
+/* Writes the block without AIO. Returns 0, or the OS error. */
+static int probe_fill(int fd, const uint8_t *block)
+{
+    ssize_t n = pwrite(fd, block, LIMIT_BLOCK_BYTES, 0);
+    if (n < 0 || fdatasync(fd) != 0) {
+        return errno;
+    }
+    return n == (ssize_t)LIMIT_BLOCK_BYTES ? 0 : ENOSPC;
+}
+
 static bool probe_write(const struct disk_uv *uv, int fd, uint8_t *block)
 {
     struct iocb iocb;
     struct iocb *list = &iocb;
     struct io_event event = {0};
     struct timespec patience = {.tv_sec = PROBE_TIMEOUT_S};
-    errno = 0; /* libaio doesn't set errno */
-    if (pwrite(fd, block, LIMIT_BLOCK_BYTES, 0) != (ssize_t)LIMIT_BLOCK_BYTES || fdatasync(fd) != 0) {
-        return false;
-    }
     io_prep_pwrite(&iocb, fd, block, LIMIT_BLOCK_BYTES, 0);
     iocb.aio_rw_flags = RWF_DSYNC;
     return io_submit(uv->context, 1, &list) == 1 && io_getevents(uv->context, 1, 1, &event, &patience) == 1 &&
@@ -422,8 +428,8 @@ static bool probe_aio(struct disk_uv *uv)
     CHECK(block != nullptr);
     memset(block, 0, LIMIT_BLOCK_BYTES);
     int fd = probe_open(uv->directory);
-    int os_error = fd >= 0 || errno == EINVAL || errno == EOPNOTSUPP ? 0 : errno; /* without O_DIRECT: no error */
-    bool taken = fd >= 0 && probe_write(uv, fd, block);
+    int os_error = fd >= 0 ? probe_fill(fd, block) : errno;
+    bool taken = fd >= 0 && os_error == 0 && probe_write(uv, fd, block);
     if (fd >= 0) {
         (void)close(fd);
     }
@@ -432,7 +438,7 @@ static bool probe_aio(struct disk_uv *uv)
         uv->context = nullptr;
     }
     free(block);
-    errno = os_error;
+    errno = os_error == EINVAL || os_error == EOPNOTSUPP ? 0 : os_error; /* O_DIRECT is unsupported: no error */
     return taken;
 }
 

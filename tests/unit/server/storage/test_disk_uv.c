@@ -3,10 +3,12 @@
 #include <fcntl.h>
 #include <ftw.h>
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -274,6 +276,23 @@ static void kernel_aio_is_used_or_refused(void **state)
     } else {
         assert_non_null(strstr(rig->text.text, "--disk-io"));
     }
+}
+
+static void a_failed_write_is_not_blamed_on_kernel_aio(void **state)
+{
+    struct rig *rig = *state;
+    if (disk_start(rig, DISK_UV_AIO) != ERROR_NONE) {
+        skip();
+    }
+    disk_shut(rig);
+    struct rlimit usual;
+    assert_int_equal(getrlimit(RLIMIT_FSIZE, &usual), 0);
+    assert_true(signal(SIGXFSZ, SIG_IGN) != SIG_ERR);
+    assert_int_equal(setrlimit(RLIMIT_FSIZE, &(struct rlimit){.rlim_max = usual.rlim_max}), 0);
+    enum error error = disk_start(rig, DISK_UV_AIO);
+    assert_int_equal(setrlimit(RLIMIT_FSIZE, &usual), 0);
+    assert_int_equal(error, ERROR_IO);
+    assert_non_null(strstr(rig->text.text, strerror(EFBIG)));
 }
 
 static void count_name(void *arg, const char *name)
@@ -597,6 +616,7 @@ int main(void)
         TEST(the_directory_is_made_and_private),
         TEST(a_missing_parent_is_an_error),
         TEST(kernel_aio_is_used_or_refused),
+        TEST(a_failed_write_is_not_blamed_on_kernel_aio),
         TEST(probing_leaves_nothing_behind),
         TEST(the_lock_is_held_until_the_disk_is_closed),
         TEST(files_and_names_behave),
