@@ -61,7 +61,7 @@ packages() {
         [ "$(uname -m)" != x86_64 ] || echo libc6-dev-i386
         ;;
     client-only) echo musl-tools libssl-dev openssl ;;
-    bench) echo valgrind libnghttp2-dev "$(packages harness)" ;;
+    bench) echo valgrind libnghttp2-dev procps "$(packages harness)" ;;
     monitoring) echo prometheus "$(packages harness)" "$(packages node)" ;;
     packages)
         for_root scdoc mandoc lintian dpkg-dev file rpm systemd systemd-container bash-completion procps mmdebstrap iproute2 \

@@ -12,7 +12,7 @@ TMPDIR=${BATON_BENCH_DIR:-$home}
 mkdir -p "$home" "$TMPDIR"
 (
     cd "$root"
-    deploy/deps.sh libnghttp2-dev valgrind openssl python3-jsonschema && PATH=$(deploy/toolchain.sh) &&
+    deploy/deps.sh libnghttp2-dev valgrind procps openssl python3-jsonschema && PATH=$(deploy/toolchain.sh) &&
         cmake --preset release && cmake --build --preset release --target bench
 ) >"$home/build.log" 2>&1 || {
     cat "$home/build.log" >&2
