@@ -67,7 +67,7 @@ is_refused() {
 
 check 'as a subproject it offers baton::baton, static or shared' subproject_links
 check 'and leaves the settings of its parent alone' parent_is_unchanged
-check 'the full build refuses the old CMake' is_refused 'CMake 3' "$PATH"
+check 'the full build refuses the old CMake' is_refused CMake "$PATH"
 check 'and the old C compiler' is_refused /usr/bin/gcc "$new_tools" -DCMAKE_C_COMPILER=/usr/bin/gcc
 check 'and the old C++ compiler' is_refused /usr/bin/g++ "$new_tools" -DBATON_TESTS=ON -DCMAKE_CXX_COMPILER=/usr/bin/g++
 checks_end
