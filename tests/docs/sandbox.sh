@@ -51,10 +51,16 @@ done
 rm -f "$machine/etc/baton/client.env" # only in the overlay: it names the developer's own cluster
 over "$repository" # it may be in one of those folders, or on a disk of its own
 
-# The compiler, CMake and Node.js are the caller's. Node.js is asked for its folder, because PATH may lead to a version
+for program in cc c++ gcc g++ cmake; do
+    if found=$(command -v "$program"); then
+        link_program "$found"
+    fi
+done
+
+# tests/deps.sh installs no Node.js if the caller has one. Node.js is asked for its folder, because PATH may lead to a version
 # manager's shim, which needs the caller's home.
 node_folder=$(node -p 'path.dirname(process.execPath)' 2>/dev/null) || node_folder=
-for program in node npm npx cc c++ gcc g++ cmake; do
+for program in node npm npx; do
     if found=$(PATH=${node_folder:+$node_folder:}$PATH && command -v "$program"); then
         link_program "$found"
     fi
