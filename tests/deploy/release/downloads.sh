@@ -46,9 +46,9 @@ run_on() (
     exec chroot "$system" ${qemu:+/qemu} "$@"
 )
 
-# programs FOLDER...: lists the programs and libraries in $mine/programs.
+# programs FOLDER...: lists the programs and libraries in $mine/programs. -xdev: the archive's folder has a /proc.
 programs() {
-    find "$@" -type f -exec file {} + | sed -n 's/: *\(ELF\|current ar archive\).*//p' >"$mine/programs" && [ -s "$mine/programs" ]
+    find "$@" -xdev -type f -exec file {} + | sed -n 's/: *\(ELF\|current ar archive\).*//p' >"$mine/programs" && [ -s "$mine/programs" ]
 }
 
 # built_for ARCH FOLDER: all of its programs and libraries. Those for arm64 must also load with pages of 64 KiB, as RHEL can have.
@@ -68,7 +68,8 @@ needs_no_toolchain() {
     set -- "debs-$1" baton-static-*-"$1" "baton-$version-linux-$1" "image-$1/usr/local"
     programs "$@" && xargs readelf -dW <"$mine/programs" >"$mine/dynamic" || return 1
     ! sed -n 's/.*(R\(UN\)\?PATH).*\[\(.*\)\]/\2/p' "$mine/dynamic" | grep -vxF -e '$ORIGIN' -e '$ORIGIN/../lib/baton:/usr/lib/baton' &&
-        ! grep -E 'NEEDED.*lib(gcc_s|atomic|stdc)' "$mine/dynamic" && ! grep -rlE 'toolchain/|-conda-linux-gnu' "$@"
+        ! grep -E 'NEEDED.*lib(gcc_s|atomic|stdc)' "$mine/dynamic" &&
+        ! find "$@" -xdev -type f -exec grep -lE 'toolchain/|-conda-linux-gnu' {} + | grep .
 }
 
 # needs_old_glibc ARCH: a new linker can also ask for features of the loader, with names such as GLIBC_ABI_DT_RELR.
