@@ -1,6 +1,8 @@
-/* gnu_basename: glibc's basename for other C libraries. There, client/CMakeLists.txt includes this file before every source.
+/* gnu_basename: glibc's basename for other C libraries. There, client/CMakeLists.txt includes this file before every
+ * source.
  *
- * musl's basename may change its argument, and its <string.h> declares the function without parameters, which C23 reads as "none". */
+ * musl's basename may change its argument. Its <string.h> also declares the function without parameters, which C23
+ * reads as "none". */
 #ifndef BATON_BASE_GNU_BASENAME_H
 #define BATON_BASE_GNU_BASENAME_H
 
