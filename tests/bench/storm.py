@@ -106,7 +106,6 @@ def renew_until(node: Node, ready: threading.Barrier, done: threading.Event) -> 
 class Baton(Target):
     def __init__(self, authority: Authority | None, flags: list[str], program: str | None = None, crons: Sequence[str] = ()) -> None:
         self.crons = crons
-        self.may_reject = len(crons) > 1 and program is not None  # 1.1.0 gives a few such hosts a 503
         self.cluster = Cluster(default_timing=True, flags=flags)
         for node in self.cluster.nodes:
             node.binary = program
