@@ -9751,7 +9751,7 @@ components:
             - A list of up to 8 expressions, as in `0 12 * * *; 30 17 * * *`, fires once at each time that any of them matches.
               Each has five fields or is a macro such as `@daily`, but not `@every`, `@at` or `@manual`, and must fire at some
               time. The list is stored with one space after each `;`, and must fit in 512 bytes in that form. A list needs
-              cluster feature version 13: before that, a PUT gets 503, and an acquire treats the timetable as invalid.
+              all nodes to support it. Until they do, a PUT gets 503, and an acquire treats the timetable as invalid.
             - The text may begin with `CRON_TZ=ZONE`, and then with `DST=cron` to handle clock changes as Debian's cron
               does. The timetable has that marker while any host declares it, and hosts that differ only in the marker are not in
               conflict.
@@ -9811,7 +9811,7 @@ components:
           type: string
           nullable: true
         calendar:
-          description: Has no effect. Clients up to 1.2.0 send it if `cron` has a weekday offset or a period with a start.
+          description: Has no effect. A client may send it if `cron` has a weekday offset or a period with a start.
           type: boolean
           nullable: true
         replace:
@@ -15501,7 +15501,7 @@ components:
             - A list of up to 8 expressions, as in `0 12 * * *; 30 17 * * *`, fires once at each time that any of them matches.
               Each has five fields or is a macro such as `@daily`, but not `@every`, `@at` or `@manual`, and must fire at some
               time. The list is stored with one space after each `;`, and must fit in 512 bytes in that form. A list needs
-              cluster feature version 13: before that, a PUT gets 503, and an acquire treats the timetable as invalid.
+              all nodes to support it. Until they do, a PUT gets 503, and an acquire treats the timetable as invalid.
             - The text may begin with `CRON_TZ=ZONE`, and then with `DST=cron` to handle clock changes as Debian's cron
               does. The timetable has that marker while any host declares it, and hosts that differ only in the marker are not in
               conflict.
@@ -15590,7 +15590,7 @@ components:
           type: string
           nullable: true
         calendar:
-          description: Has no effect. Clients up to 1.2.0 send it if `cron` has a weekday offset or a period with a start.
+          description: Has no effect. A client may send it if `cron` has a weekday offset or a period with a start.
           type: boolean
           nullable: true
         replace:

@@ -4953,7 +4953,7 @@ components:
             - A list of up to 8 expressions, as in `0 12 * * *; 30 17 * * *`, fires once at each time that any of them matches.
               Each has five fields or is a macro such as `@daily`, but not `@every`, `@at` or `@manual`, and must fire at some
               time. The list is stored with one space after each `;`, and must fit in 512 bytes in that form. A list needs
-              cluster feature version 13: before that, a PUT gets 503, and an acquire treats the timetable as invalid.
+              all nodes to support it. Until they do, a PUT gets 503, and an acquire treats the timetable as invalid.
             - The text may begin with `CRON_TZ=ZONE`, and then with `DST=cron` to handle clock changes as Debian's cron
               does. The timetable has that marker while any host declares it, and hosts that differ only in the marker are not in
               conflict.
@@ -5051,7 +5051,7 @@ components:
           maxLength: 256
         calendar: &timetable_request_calendar
           description: >-
-            Has no effect. Clients up to 1.2.0 send it if `cron` has a weekday offset or a period with a start.
+            Has no effect. A client may send it if `cron` has a weekday offset or a period with a start.
           type: [boolean, "null"]
           examples: [true]
         replace: &timetable_request_replace
@@ -5386,7 +5386,7 @@ components:
           description: >-
             Declares the job's timetable as a cron expression, and asks for the current firing unless `occurrence` is given.
             It may be a list such as `0 12 * * *; 30 17 * * *`, in which `;` needs no escape. An invalid timetable is refused with
-            400, and so is a list before the cluster has feature version 13.
+            400, and so is a list while a node does not support lists.
           type: string
           minLength: 1
           maxLength: 512
