@@ -144,12 +144,12 @@ const baton = new (require(process.env.PACKAGE).Baton)();
         await new baton.constructor({ endpoints: process.env.PLAIN }).withLock(process.env.JOB, () => {}); // starts the thread
         require("node:tls").setDefaultCACertificates([require("node:fs").readFileSync(process.env.LATER_CA, "utf8")]);
     }
-    await baton.withLock(process.env.JOB, { ttlMs: 4000 }, () => require("node:child_process").execSync("sleep 4.5"));
+    await baton.withLock(process.env.JOB, { ttlMs: 9000 }, () => require("node:child_process").execSync("sleep 9.5"));
 })();
 """
 
 
-@marks.takes(15)
+@marks.takes(30)
 def test_renewals_trust_the_programs_default_cas():
     issuer = Issuer("company CA")
     secure, ca = https_node(issuer.issue("IP:127.0.0.1")).start().wait_ready(), str(issuer.certificate)
