@@ -53,6 +53,7 @@ has_cmake() {
 
 # Prints the name of the folder in $home that provides the compiler, or nothing if cc and c++ are new enough.
 # A GCC that was built from source has no cc, and one that is not the distribution's default is called gcc-16.
+# A Clang that is not cc comes last, because the linters' packages bring one, and installing them must not change the compiler.
 compiler_folder() {
     if is_new cc && is_new c++; then
         return
@@ -60,6 +61,12 @@ compiler_folder() {
         echo aliases
     elif is_new "gcc-$gcc_version" && is_new "g++-$gcc_version"; then
         echo "aliases-$gcc_version"
+    elif can_provide "gcc-$gcc_version"; then
+        echo "gcc-$gcc_version"
+    elif is_new clang && is_new clang++; then
+        echo clang
+    elif is_new "clang-$clang_version" && is_new "clang++-$clang_version"; then
+        echo "clang-$clang_version"
     else
         echo "gcc-$gcc_version"
     fi
@@ -81,6 +88,12 @@ install_aliases() {
     for name in ${suffix:+gcc g++ gcov}; do
         echo "exec $name$suffix \"\$@\"" | script "$name"
     done
+}
+
+install_clang() {
+    suffix=${folder##*/clang}
+    echo "exec clang$suffix \"\$@\"" | script cc
+    echo "exec clang++$suffix \"\$@\"" | script c++
 }
 
 # from_conda PACKAGE…
@@ -135,7 +148,7 @@ install() {
 
 # can_provide NAME
 can_provide() {
-    case $1 in aliases*) return 0 ;; esac
+    case $1 in aliases* | clang*) return 0 ;; esac
     [ -d "$home/$1/bin" ] || { [ -n "$platform" ] && command -v micromamba >/dev/null; }
 }
 

@@ -89,6 +89,16 @@ finds_gcc_as() {
         [ "$(chosen cc --version) $(chosen c++ --version) $(chosen gcc --version)" = '__GNUC__=16 __GNUC__=16 __GNUC__=16' ]
 }
 
+# finds_clang_as NAME NAME
+finds_clang_as() {
+    system 12 4.4.0 && mock_compiler __clang_major__=22 "$@" && toolchain --check &&
+        [ "$(chosen cc --version) $(chosen c++ --version)" = '__clang_major__=22 __clang_major__=22' ]
+}
+
+prefers_gcc() {
+    system 12 4.4.0 && mock_compiler __clang_major__=22 clang-22 clang++-22 && mock_micromamba && chosen cc | grep conda-linux-gnu-gcc
+}
+
 refuses() {
     system "$@" && ! toolchain --check && ! toolchain 2>"$mine/message" && [ ! -e build ] && cat "$mine/message" &&
         grep -q "cmake version $2" "$mine/message" && grep -q micromamba "$mine/message" && grep -q 'Docker or Podman' "$mine/message"
@@ -141,6 +151,9 @@ check 'so are later versions' keeps_gcc 17 5.0.0
 check 'so is Clang 22' keeps_clang
 check 'so is a new gcc beside an old cc' finds_gcc_as gcc g++
 check 'so is gcc-16' finds_gcc_as gcc-16 g++-16
+check 'without micromamba, so is a new clang' finds_clang_as clang clang++
+check 'and clang-22' finds_clang_as clang-22 clang++-22
+check 'with micromamba, GCC is preferred to such a Clang' prefers_gcc
 check 'without micromamba, GCC 15 gets a message that says what to install' refuses 15 4.4.0
 check 'so does CMake 4.3' refuses 16 4.3.9
 check 'micromamba installs only the tool that is too old' installs_only_cmake
