@@ -64,6 +64,7 @@ let browser = null;
 export async function open(url, { width = 1280, height = 900, scheme = "light", ...options } = {}) {
     browser ??= await chromium.launch({ executablePath: "/usr/bin/chromium", args: FLAGS });
     const context = await browser.newContext({ viewport: { width, height }, colorScheme: scheme, reducedMotion: "reduce", ...options });
+    context.setDefaultNavigationTimeout(120000); // beside the sanitized tests, /docs can take longer than Playwright's 30 s
     const page = await context.newPage();
     page.faults = [];
     page.asked = [];
