@@ -15,6 +15,7 @@ USAGE=64 SKIPPED=75 LOST=76 TOO_LONG=124 NOT_GRANTED=125 NOT_FOUND=127 TERMINATE
 GRACE_MS=8000             # for a request under way, and for the command to end before the lock does
 RELEASE_PATIENCE_MS=60000 # long enough for a restart of the cluster
 BACKGROUND_MS=3600000     # for processes that outlive a successful command
+AFTER_FAILURE_MS=10000    # for those that outlive a failed one
 
 say() {
     printf '%s\n' "$*" >&2
@@ -260,20 +261,36 @@ become_command() {
     exec setsid "$@"
 }
 
-# processes PID_PATTERN: prints the /proc/PID/stat of those in the command's session. Zombies don't count, because in a container
-# nobody may reap them.
+# processes PID_PATTERN SESSIONS [PARENT]: prints the /proc/PID/stat of each match. SESSIONS is a regular expression. Zombies don't
+# count, because in a container nobody may reap them.
 processes() (
     set +f
     # shellcheck disable=SC2086 # a pattern
-    LC_ALL=C grep -hsE "\) [^Z] [0-9]+ [0-9]+ $job [^)]*\$" /proc/$1/stat
+    LC_ALL=C grep -hsE "\) [^Z] ${3:-[0-9]+} [0-9]+ ($2) [^)]*\$" /proc/$1/stat
 )
 
-# Sets $work to the session's processes, or fails if none is left. While the first of them lives, it reads only that one's file.
+# ids_of NAMES: filters the output of `processes` by a regular expression, and prints the process ids.
+ids_of() {
+    LC_ALL=C sed -nE "s/^([0-9]+) \(($1)\) .*/\1/p"
+}
+
+# sessions_below SESSIONS: su, runuser and `setsid -w` wait for a child that leads a new session. Prints "|ID" for each such session.
+# Nothing waits for a daemon, so a daemon's session is not among them.
+sessions_below() {
+    for parent in $(processes '[0-9]*' "$1" | ids_of 'su|runuser|setsid'); do
+        for child in $(processes '[0-9]*' '[0-9]+' "$parent" | ids_of '.*'); do
+            printf '|%s' "$child"
+            sessions_below "$child"
+        done
+    done
+}
+
+# Sets $work to the job's processes, or fails if none is left. While the first of them lives, it reads only that one's file.
 # It searches twice, because a search misses a process that forks and exits meanwhile. A `sleep`, as a watchdog leaves it, is no
 # work: a shell that waits for it counts itself. After a failure, $found has any such `sleep`.
 has_work() {
     for pattern in "${work%% *}" '[0-9]*' '[0-9]*'; do
-        found=$(processes "$pattern")
+        found=$(processes "$pattern" "$sessions")
         [ -n "$found" ] || continue
         work=$(printf '%s\n' "$found" | LC_ALL=C grep -v '^[0-9]* (sleep) ')
         [ -z "$work" ] || return 0
@@ -282,9 +299,11 @@ has_work() {
     return 1
 }
 
-# signal_all SIGNAL: reaches every process group of the session, such as the one that `timeout` creates.
+# signal_all SIGNAL: reaches every process group of the job, such as the one that `timeout` creates. $sessions keeps what is found
+# below su, because the signal may end su and leave its work running.
 signal_all() {
-    for group in $(processes '[0-9]*' | LC_ALL=C sed 's/.*) //' | cut -d ' ' -f 3 | sort -u); do
+    sessions=$sessions$(sessions_below "$sessions")
+    for group in $(processes '[0-9]*' "$sessions" | LC_ALL=C sed 's/.*) //' | cut -d ' ' -f 3 | sort -u); do
         [ "$group" = "$job" ] || kill "-$1" "-$group"
     done
     kill "-$1" "-$job"
@@ -313,11 +332,11 @@ give_up() {
     exit "$1"
 }
 
-# keep_lock WHAT: waits a moment, and renews the lock when that is due.
+# Waits a moment, and renews the lock when that is due. Fails if the lock is lost.
 keep_lock() {
-    [ "$(now_ms)" -lt "$stop_at_ms" ] || give_up $LOST interrupted 'the lock is lost' "$1"
+    [ "$(now_ms)" -lt "$stop_at_ms" ] || return 1
     [ "$(now_ms)" -lt "$renew_at_ms" ] || renew
-    sleep 0.2
+    sleep 0.2 || true # a signal may end it
 }
 
 watch_command() {
@@ -325,7 +344,7 @@ watch_command() {
         if [ "$signalled" = yes ] && signal_all TERM; then
             signalled=forwarded
         fi
-        keep_lock 'the command'
+        keep_lock || give_up $LOST interrupted 'the lock is lost' 'the command'
     done
 }
 
@@ -337,13 +356,22 @@ watch_background() {
         what="the command's background work (${name%%\)*})"
         [ -z "$signalled" ] || give_up $TERMINATED interrupted 'a signal arrived' "$what"
         [ "$(now_ms)" -lt "$limit_ms" ] || give_up $TOO_LONG max_runtime 'an hour has passed' "$what"
-        keep_lock "$what"
+        keep_lock || give_up $LOST interrupted 'the lock is lost' "$what"
     done
     [ -n "$found" ] || return 0
     # Not stop_all, which would also kill any work that the search has missed.
-    for leftover in $(processes '[0-9]*' | LC_ALL=C sed -n 's/^\([0-9]*\) (sleep) .*/\1/p'); do
+    for leftover in $(processes '[0-9]*' "$sessions" | ids_of sleep); do
         kill -KILL "$leftover" 2>/dev/null
     done
+}
+
+# Stops what a failed command has left running, after a short wait: `mail` may still be delivering the command's own alert.
+stop_after_failure() {
+    limit_ms=$(($(now_ms) + AFTER_FAILURE_MS))
+    while has_work && [ -z "$signalled" ] && [ "$(now_ms)" -lt "$limit_ms" ]; do
+        keep_lock || break
+    done
+    stop_all
 }
 
 # ---- main ----
@@ -406,11 +434,11 @@ fi
 
 # Without the redirections, a background command would read from /dev/null.
 { become_command "$@" <&3 3<&- & } 3<&0
-job=$! work=$!
+job=$! sessions=$! work=$!
 watch_command
 wait "$job"
 code=$?
 [ "$signalled" != forwarded ] || give_up $((code == 0 ? TERMINATED : code)) interrupted 'a signal arrived' 'the command'
-if [ "$code" = 0 ]; then watch_background; else stop_all; fi
+if [ "$code" = 0 ]; then watch_background; else stop_after_failure; fi
 release "$RELEASE_PATIENCE_MS" "exit_code=$code"
 exit "$code"

@@ -2,6 +2,7 @@
 time is waiting."""
 
 import concurrent.futures
+import contextlib
 import datetime
 import errno
 import functools
@@ -15,12 +16,14 @@ import signal
 import subprocess
 import sys
 import time
+from collections.abc import Iterator
 
 import harness
 import marks
 from harness import ROOT, check, equal, unique, wait_for
 from impostor import impostor
 from openapi import CONTRACT
+from runs import is_alive
 from test_tls import Authority
 from test_tokens import Guarded, TokenFile
 
@@ -77,6 +80,14 @@ class Guard:
                 start_new_session=True,
             )  # fmt: skip
         harness.PROCESSES.append(self.process)
+        return self
+
+    def change_script(self, old: str, new: str) -> "Guard":
+        """Runs a copy of guard.sh with another limit."""
+        text = pathlib.Path(HERE, "guard.sh").read_text("utf-8")
+        check(old in text, f"guard.sh has {old}")
+        self.command[1] = self.path("guard.sh")
+        pathlib.Path(self.command[1]).write_text(text.replace(old, new), "utf-8")
         return self
 
     def path(self, name):
@@ -404,11 +415,52 @@ def test_guard_sh_succeeds_only_when_the_background_work_has_ended() -> None:
         scene.has_its_work_stopped(told, 128 + signal.SIGTERM, "a signal", "failed")
 
         (endless,) = scene.guards(f'({WAIT}) & until [ -e "$HERE/ran" ]; do sleep 0.1; done')
-        endless.command[1] = endless.path("guard.sh")
-        pathlib.Path(endless.command[1]).write_text(pathlib.Path(HERE, "guard.sh").read_text("utf-8").replace("=3600000", "=0"), "utf-8")
+        endless.change_script("BACKGROUND_MS=3600000", "BACKGROUND_MS=0")
         scene.has_its_work_stopped(endless.start(), TOO_LONG, "an hour", "failed")
         scene.is_recorded_as_stopped(endless, "max_runtime", "an hour has passed")
         scene.has_its_work_stopped(revoked, LOST, "the lock is lost", "revoked")
+
+
+@contextlib.contextmanager
+def one_node_for_guard_sh() -> Iterator[Scene]:
+    tokens, authority = TokenFile(), Authority()
+    secret = tokens.add("jobs", "lock", "example-*")
+    with Guarded(tokens, size=1) as cluster:
+        authority.guard(cluster)
+        yield Scene(cluster.start(), secret, authority, ["sh"])
+
+
+def test_a_signal_or_a_lost_lock_ends_the_wait_of_guard_sh_after_a_failure() -> None:
+    """The limit of the wait is raised, so that nothing else can end it."""
+    with one_node_for_guard_sh() as scene:
+        told, revoked = (scene.guards(f"{WAIT_IN_BACKGROUND} exit 3")[0] for _ in range(2))
+        for guard in (told, revoked):
+            guard.change_script("AFTER_FAILURE_MS=10000", "AFTER_FAILURE_MS=600000").start()
+        for guard in (told, revoked):
+            wait_for(functools.partial(guard.read, "ran"), "the background work runs")
+        told.process.send_signal(signal.SIGTERM)
+        equal(scene.node.request("POST", f"/locks/{revoked.schedule}/revoke", {"actor": "alice", "reason": "wanted"}).status, 200, "revoke")
+        for guard in (told, revoked):
+            equal((guard.end(3), guard.read("ended")), ("", "TERM\n"), "the output, and how the work has ended")
+        equal(last_run(scene.node, told)["exit_code"], 3, "the recorded exit code")
+
+
+@marks.root
+def test_guard_sh_stops_work_under_su_but_no_daemon() -> None:
+    """Each wrapper starts a session. The work ignores SIGTERM, so it outlives the wrappers."""
+    script = """setsid sleep 100 & echo $! >"$HERE/daemon"; sh -c 'trap "" TERM; echo $$ >"$HERE/work"; exec sleep 100' | cat"""
+    for wrapper in ("setsid -fw sh -c", "/sbin/runuser root -s /bin/sh -c", "su root -s /bin/sh -c"):
+        script = f"{wrapper} {shlex.quote(script)}; exit"
+    with one_node_for_guard_sh() as scene:
+        guard = scene.guards(script)[0].start()
+        work = int(wait_for(lambda: guard.read("work"), "the work runs"))
+        daemon = int(guard.read("daemon"))
+        wait_for(lambda: os.getsid(daemon) == daemon, "the daemon has its session")
+        guard.process.send_signal(signal.SIGTERM)
+        guard.end(128 + signal.SIGTERM)
+        wait_for(lambda: not is_alive(work), "the work has ended")
+        check(is_alive(daemon), "the daemon survives")
+        os.kill(daemon, signal.SIGKILL)
 
 
 @marks.long
