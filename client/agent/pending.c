@@ -183,9 +183,10 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
     return least_ms + firing_times_draw_ms(holder, job->schedule, firing->name, MAX(jitter_ms, spread_ms) - least_ms);
 }
 
-/* Returns the TTL for the firing's lock. For a job with a `window`, that is the rest of the window, or the job's `ttl`
- * if that is shorter. The time already passed is rounded down to whole seconds, so that a punctual start gets the
- * window's full length. There are three exceptions:
+/* Returns the TTL for the firing's lock. For a job with a `window`, that is the rest of the window. The time already
+ * passed is rounded down to whole seconds, so that a punctual start gets the window's full length. There are four
+ * exceptions:
+ * - A job's own `ttl` applies whatever the window. If it outlasts the window, the policy's maximum may shorten it.
  * - A rolling job ignores the window, since a dead host would keep its slot for the whole round.
  * - A job with several attempts and no `ttl` ignores it too, since another host needs time to take over.
  * - Without `ttl`, the TTL ends no later than the next firing, which a dead host's lock would otherwise block. It is
@@ -198,10 +199,13 @@ struct ttl pending_ttl(const struct pending *pending, const struct config_job *j
     int64_t late_ms = wall_ms - pending->firing.early_ms - pending->firing.planned_ms;
     uint64_t left_ms =
         late_ms > 0 ? job->spec.window_ms - (uint64_t)late_ms / SECOND_MS * SECOND_MS : job->spec.window_ms;
+    if (job->spec.ttl_ms != 0) {
+        return (struct ttl){.ms = job->spec.ttl_ms, .may_shorten = job->spec.ttl_ms > left_ms};
+    }
     int64_t now_s = (pending->firing.planned_ms + MAX(late_ms, 0)) / SECOND_MS;
     int64_t next_s;
-    if (job->spec.ttl_ms != 0 || !timetable_next(&job->timetable, now_s, &next_s)) {
-        return (struct ttl){.ms = job->spec.ttl_ms != 0 ? MIN(job->spec.ttl_ms, left_ms) : left_ms};
+    if (!timetable_next(&job->timetable, now_s, &next_s)) {
+        return (struct ttl){.ms = left_ms};
     }
     uint64_t least_ms = MAX(job->needs_ms, job->spec.estimate_ms == 0 ? RUN_TTL_MS : 0);
     uint64_t cut_ms = MAX((uint64_t)(next_s - now_s) * SECOND_MS, least_ms);

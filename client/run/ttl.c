@@ -54,7 +54,9 @@ bool ttl_adapt(struct ttl *ttl, const struct run_options *options, const struct 
 {
     const struct baton_result *result = &refusal->result;
     uint64_t ttl_ms = 0;
-    if (!ttl->may_adapt || result->status != BATON_REFUSED) {
+    bool is_too_long = strcmp(result->code, "ttl_too_long") == 0;
+    bool may_change = ttl->may_adapt || (ttl->may_shorten && is_too_long);
+    if (!may_change || result->status != BATON_REFUSED) {
         return false;
     }
     if (ttl->ms == 0 && result_has_string(refusal->response, "field", "ttl_ms")) {
@@ -63,7 +65,7 @@ bool ttl_adapt(struct ttl *ttl, const struct run_options *options, const struct 
     }
     if (strcmp(result->code, "ttl_too_short") == 0) {
         ttl_ms = result->minimum_ms;
-    } else if (strcmp(result->code, "ttl_too_long") == 0 && ttl->ms != 0) {
+    } else if (is_too_long && ttl->ms != 0) {
         (void)result_number(refusal->response, "maximum_ms", &ttl_ms);
     }
     if (ttl_ms == 0) {

@@ -181,7 +181,7 @@ static void test_it_starts_on_time_with_the_whole_window(void **state)
     scene_end(&scene);
 }
 
-static void test_a_shorter_ttl_and_what_is_left_of_the_window(void **state)
+static void test_a_ttl_is_not_cut_to_the_rest_of_the_window(void **state)
 {
     (void)state;
     struct scene scene;
@@ -192,7 +192,7 @@ static void test_a_shorter_ttl_and_what_is_left_of_the_window(void **state)
     expect(&scene, "start", 3);
     assert_int_equal(ttl_ms(&scene), 2 * 3600000);
     pass(&scene, 3 * HOUR_S, 0);
-    assert_int_equal(ttl_ms(&scene), 3600000);
+    assert_int_equal(ttl_ms(&scene), 2 * 3600000);
     scene_end(&scene);
 }
 
@@ -802,7 +802,7 @@ int main(void)
         cmocka_unit_test(test_a_firing_whose_parent_failed_holds_up_no_other),
         cmocka_unit_test(test_a_blocked_firing_holds_up_newer_ones_until_its_grant),
         cmocka_unit_test(test_it_starts_on_time_with_the_whole_window),
-        cmocka_unit_test(test_a_shorter_ttl_and_what_is_left_of_the_window),
+        cmocka_unit_test(test_a_ttl_is_not_cut_to_the_rest_of_the_window),
         cmocka_unit_test(test_firings_missed_in_a_suspend_are_skipped_or_caught_up),
         cmocka_unit_test(test_a_start_of_the_agent_within_the_window),
         cmocka_unit_test(test_a_quick_restart_loses_nothing),
