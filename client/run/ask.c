@@ -85,7 +85,8 @@ static uint64_t patience_ms(const struct run *run, uint64_t wait_ms)
     if (wait_ms > 0) {
         return 0;
     }
-    return run->options.standby || run->options.spec.wait_ms > 0 ? RESPONSE_PATIENCE_MS : CLOCK_HOUR_MS;
+    bool may_wait = run->options.standby || run->options.spec.wait_ms > 0 || run->firing.outage_end_ms != 0;
+    return may_wait ? RESPONSE_PATIENCE_MS : CLOCK_HOUR_MS;
 }
 
 static enum baton_status take_reply(struct ask *ask, struct run *run)
@@ -118,8 +119,8 @@ enum baton_status ask_send(struct ask *ask, struct run *run, uint64_t wait_ms)
     ask->request.wait_ms = wait_ms;
     firing_amend_request(&run->firing, &ask->request, &run->options.spec.constraints);
     control_cancel_calls(&run->control, run->client, patience_ms(run, wait_ms));
-    struct baton_call times = {0};
-    if (run->firing.last_start_ms != INT64_MAX) {
+    struct baton_call times = {.repeat_until_ns = run->firing.repeat_until_ms * NS_PER_MS};
+    if (times.repeat_until_ns == 0 && run->firing.last_start_ms != INT64_MAX) {
         times.repeat_until_ns = deadline_now_ns() + run_left_ms(run) * NS_PER_MS;
     }
     while (acquire_ask(run->client, &ask->request, &times, reply) != BATON_OK &&

@@ -171,6 +171,9 @@ static struct firing_response confirm(struct loop *loop)
         ask_drop_key(&loop->ask);
         return (struct firing_response){.event = FIRING_FAILED_EARLIER, .attempts_left = run->grant.attempts_left + 1};
     }
+    if (run->firing.has_met_outage) {
+        run_refit_window(run);
+    }
     control_cancel_calls(&run->control, run->client, CONFIRM_PATIENCE_MS);
     enum confirmation confirmation = acquire_confirm(&loop->ask.reply);
     if (confirmation == CONFIRMATION_DONE) {
@@ -224,14 +227,15 @@ static void conclude_stopped(struct loop *loop)
 }
 
 /* Whether the refusal is a failure rather than a skip. A command that waits for its lock is meant to run, and without a
- * firing no other host runs it instead. */
+ * firing no other host runs it instead. If only the service has a timetable, the refusal shows that there is a firing.
+ * With -E, the user has said that any refusal is a skip. */
 static bool is_failed_wait(const struct run *run, const struct baton_result *result)
 {
     const struct run_options *options = &run->options;
-    bool has_firing =
-        run_options_have_timetable(options) || options->occurrence != nullptr || options->kubernetes_job != nullptr;
-    return options->spec.wait_ms > 0 && !has_firing && refusal_kind_of(result) == REFUSAL_SKIP &&
-           !firing_skips_overlap(&run->firing, result);
+    bool has_firing = run_options_have_timetable(options) || options->occurrence != nullptr ||
+                      options->kubernetes_job != nullptr || refusal_is_taken_firing(result);
+    return options->spec.wait_ms > 0 && !options->has_skip_exit_code && !has_firing &&
+           refusal_kind_of(result) == REFUSAL_SKIP && !firing_skips_overlap(&run->firing, result);
 }
 
 static void conclude_refused(struct loop *loop)
@@ -247,7 +251,7 @@ static void conclude_refused(struct loop *loop)
         command_complain("schedule %s: not run: %s", run->options.schedule,
                          reword(loop, result->code, result->text, text));
         run->has_explained_skip = true;
-        run->report.exit_code = run->options.has_skip_exit_code ? run->report.exit_code : EXIT_BLOCKED;
+        run->report.exit_code = EXIT_BLOCKED;
         return;
     }
     bool was_told_to_wait =

@@ -18,6 +18,7 @@ enum {
     /* The shortest window for an instant that is not a firing of the timetable, for example because the cron expression
      * has been replaced. */
     UNPLANNED_WINDOW_MS = 60000,
+    OUTAGE_WAIT_MS = 600000, /* how long a job without --window waits for the service */
 };
 
 /* ---- the timetable ---- */
@@ -118,6 +119,11 @@ static int64_t next_firing_ms(const struct naming *naming, int64_t after_s)
     return timetable_next(&naming->timetable, after_s, &next_s) ? next_s * CLOCK_SECOND_MS : INT64_MAX;
 }
 
+int64_t naming_next_firing_ms(const struct naming *naming, const struct firing *firing, int64_t now_ms)
+{
+    return next_firing_ms(naming, MAX(firing->planned_ms, now_ms) / CLOCK_SECOND_MS);
+}
+
 static bool repeats(const struct timetable *timetable)
 {
     return !timetable_is_manual(timetable) && !timetable_is_at(timetable);
@@ -137,6 +143,18 @@ static int64_t default_window_end_ms(const struct naming *naming, const struct f
     int64_t end_ms = next_firing_ms(naming, planned_s);
     bool is_planned = timetable_fires_at(&naming->timetable, planned_s);
     return is_planned || end_ms > now_ms + UNPLANNED_WINDOW_MS ? end_ms : now_ms + UNPLANNED_WINDOW_MS;
+}
+
+/* Returns the firing's `outage_end_ms`. Cron starts the line again at the next firing, so a longer wait would let the
+ * processes pile up. A line that only looks for triggers may be started at any rate, so it doesn't wait at all. A
+ * standby follows wait_table.h alone. */
+static int64_t outage_end_ms(const struct naming *naming, const struct firing *firing, int64_t now_ms)
+{
+    if (firing->rules.stands_by || naming->awaits_trigger || timetable_is_manual(&naming->timetable)) {
+        return 0;
+    }
+    int64_t end_ms = firing->rules.has_window ? firing->window_end_ms : now_ms + OUTAGE_WAIT_MS;
+    return MIN(end_ms, naming_next_firing_ms(naming, firing, now_ms));
 }
 
 static void complain_of_no_firing(const struct spec *spec)
@@ -177,6 +195,7 @@ static bool place_in_time(struct naming *naming, struct firing *firing, const st
     firing->window_end_ms = options->spec.window_ms != 0 ? firing->planned_ms + (int64_t)options->spec.window_ms
                                                          : default_window_end_ms(naming, firing, is_instant, now_ms);
     firing->last_start_ms = firing->window_end_ms;
+    firing->outage_end_ms = outage_end_ms(naming, firing, now_ms);
     return true;
 }
 

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "base/run_defaults.h"
+#include "lib/client.h"
 #include "lib/lock.h"
 #include "run/firing/refusal.h"
 #include "run/output/excerpt.h"
@@ -231,20 +232,41 @@ static const char *reason_of(const struct run *run, const struct verdict *verdic
     }
 }
 
-/* Returns how long after the lock's deadline the process keeps trying to report a success. Even a late success keeps
- * another host from running the firing again, and ends the halt that the expiry has caused. The result is 0 if no
- * attempts are left, except for a rolling job with --window that runs without the agent. A process that the agent has
+/* Returns until when a success is reported because of the job's window. That is `deadline_ms`, the lock's deadline, if
+ * no attempts are left, except for a rolling job with --window that runs without the agent. A process that the agent has
  * started need not try for as long, because the agent takes over the report when the process gives up. */
-static uint64_t overtime_ms(const struct run *run, enum baton_outcome outcome)
+static int64_t window_report_end_ms(const struct run *run, int64_t deadline_ms)
 {
     bool holds_round = run->options.spec.is_rolling && run->options.spec.window_ms != 0 && !run->options.is_agents;
-    if (outcome != BATON_SUCCEEDED || (run->grant.attempts_left == 0 && !holds_round)) {
+    if (run->grant.attempts_left == 0 && !holds_round) {
+        return deadline_ms;
+    }
+    return MIN(run->firing.window_end_ms, deadline_ms + (int64_t)(holds_round ? 24 * CLOCK_HOUR_MS : CLOCK_HOUR_MS));
+}
+
+/* Returns until when a success is reported because the job has a timetable, or 0. The last request may take its whole
+ * timeout, and must still end before the next firing, which a systemd timer or `flock` would not start otherwise. */
+static int64_t timetable_report_end_ms(const struct run *run, int64_t now_ms)
+{
+    if (run->options.is_agents || !run_options_have_timetable(&run->options)) {
         return 0;
     }
-    int64_t deadline_ms = (int64_t)(clock_wall_ms() + baton_lock_left_ms(run->grant.lock));
-    uint64_t beyond_ms =
-        run->firing.window_end_ms > deadline_ms ? (uint64_t)(run->firing.window_end_ms - deadline_ms) : 0;
-    return MIN(beyond_ms, holds_round ? 24 * CLOCK_HOUR_MS : CLOCK_HOUR_MS);
+    int64_t last_request_ms = (int64_t)run->client->timeout_ms + CLOCK_SECOND_MS;
+    int64_t next_ms = naming_next_firing_ms(&run->naming, &run->firing, now_ms);
+    return MIN(now_ms + (int64_t)CLOCK_HOUR_MS, next_ms - last_request_ms);
+}
+
+/* Returns how long after the lock's deadline the process keeps trying to report a success. Even a late success keeps
+ * another host from running the firing again, corrects the record, and ends the halt that the expiry has caused. */
+static uint64_t overtime_ms(const struct run *run, enum baton_outcome outcome)
+{
+    if (outcome != BATON_SUCCEEDED) {
+        return 0;
+    }
+    int64_t now_ms = (int64_t)clock_wall_ms();
+    int64_t deadline_ms = now_ms + (int64_t)baton_lock_left_ms(run->grant.lock);
+    int64_t end_ms = MAX(window_report_end_ms(run, deadline_ms), timetable_report_end_ms(run, now_ms));
+    return end_ms > deadline_ms ? (uint64_t)(end_ms - deadline_ms) : 0;
 }
 
 /* Appends a count of background processes to the report's text. The count goes on the first line of the message, which

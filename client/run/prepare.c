@@ -95,6 +95,14 @@ static bool fit_window(struct run *run)
     return true;
 }
 
+void run_refit_window(struct run *run)
+{
+    if (run->options.spec.window_ms != 0) {
+        int64_t last_start_ms = firing_times_last_start_ms(run->firing.window_end_ms, needs_ms(run));
+        run->firing.last_start_ms = MIN(run->firing.last_start_ms, last_start_ms);
+    }
+}
+
 /* Returns the first argument that looks like a redirection, or NULL. In systemd's ExecStart and Kubernetes' args, no
  * shell interprets these. */
 static const char *find_redirection(char *const *command)

@@ -95,6 +95,9 @@ struct run {
  * also warns of likely mistakes, and sets the random delay of the first request. Returns false after printing an
  * error. */
 bool run_prepare(struct run *run);
+/* prepare.c: makes the latest start time earlier if the job's policy demands that. Call it after an outage, because
+ * `run_prepare` may have been unable to read the policy. */
+void run_refit_window(struct run *run);
 
 /* prepare.c: sends GET /schedules/ID followed by `rest`, with a short timeout. The caller decrefs `*response`, which is
  * NULL unless the status is BATON_OK. */

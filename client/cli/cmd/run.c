@@ -22,6 +22,7 @@ static const char about[] =
     "once,\n"
     "and the service records those that are missed. With --attempts the other hosts stand by, and one of them takes\n"
     "over when COMMAND fails or its host dies.\n"
+    "An outage delays the firing until its --window ends, or for 10 minutes, but not past the next firing.\n"
     "A job with several crontab lines passes all its times on each line: --cron '0 12 * * *; 30 17 * * *'.\n"
     "\n"
     "With --each-host, each firing runs once on every host, in turn. After a failure no other host starts.\n"

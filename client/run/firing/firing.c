@@ -240,7 +240,7 @@ static enum firing_state handle_grant(const struct step *step)
 {
     struct firing *firing = step->firing;
     bool is_edited = firing->state == FIRING_WITHDRAWING && firing->heard_ms == 0;
-    firing->last_attempt_until_ms = 0;
+    firing->last_attempt_until_ms = firing->repeat_until_ms = 0;
     if (is_edited || is_over(step) || step->host->is_behind || step->host->slot == SLOT_BUSY) {
         step_back_off(step, firing->unused_grants++, WAIT_FOREVER);
         return FIRING_RETURNING;

@@ -155,6 +155,9 @@ struct firing {
     int64_t window_end_ms;
     /* Nothing may start from this wall-clock time on. Without a window, this and `window_end_ms` are INT64_MAX. */
     int64_t last_start_ms;
+    /* Until this wall-clock time, a `baton run` keeps asking during an outage even if wait_table.h does not tell it to.
+     * 0: only the table applies. */
+    int64_t outage_end_ms;
 
     /* Fields that `firing_decide` maintains. An agent that has just started also initializes them from the firing's
      * record in the ledger. */
@@ -170,6 +173,7 @@ struct firing {
     bool is_rerun;   /* the request accepts a rerun, which has `rerun_of` */
     bool is_blocked; /* an outage, a decline or another obstacle (see `refusal_is_blocked`) has kept it from starting */
     bool is_settled; /* a result has ended the firing, rather than its window or a cancellation */
+    bool has_met_outage;     /* a request has failed in an outage (see `refusal_is_outage`) */
     bool has_yielded;        /* this host has let other hosts go first after a failure */
     bool queues;             /* the next request may wait in the service's queue */
     struct decline decline;  /* the decline that the next request records */
@@ -183,6 +187,7 @@ struct firing {
     uint64_t heard_ms;
     uint64_t wait_until_ms;
     uint64_t standby_until_ms;
+    uint64_t repeat_until_ms; /* if not 0, the next request is not repeated after this time */
     uint64_t poll_until_ms;
     uint64_t yield_until_ms;
     uint64_t last_attempt_token;

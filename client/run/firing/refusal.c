@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "lib/result.h"
+
 static bool has_code(const struct baton_result *result, const char *code)
 {
     return strcmp(result->code, code) == 0;
@@ -21,8 +23,8 @@ static bool is_temporary(const struct baton_result *result)
 enum refusal_kind refusal_kind_of(const struct baton_result *result)
 {
     int status = result->http_status;
-    if (is_temporary(result) || result->status == BATON_HELD || has_code(result, "occurrence_done") ||
-        has_code(result, "attempts_exhausted") || has_code(result, "outside_window")) {
+    if (is_temporary(result) || result->status == BATON_HELD || refusal_is_taken_firing(result) ||
+        has_code(result, "outside_window")) {
         return REFUSAL_SKIP;
     }
     if (status == 401 || status == 403 || status == 429) {
@@ -38,6 +40,15 @@ bool refusal_is_rejection(const struct baton_result *result)
     return refusal_kind_of(result) == REFUSAL_DENIED || refusal_kind_of(result) == REFUSAL_INVALID;
 }
 
+bool refusal_is_outage(const struct baton_result *result)
+{
+    if (result->status != BATON_UNAVAILABLE || (result->facts & RESULT_AWAITS_UPGRADE) != 0) {
+        return false;
+    }
+    const char *error = result->endpoint_error;
+    return error[0] == 0 || strcmp(error, "unknown_host") == 0 || result->http_status == 404;
+}
+
 bool refusal_may_pass(const struct baton_result *result)
 {
     return result->status == BATON_UNAVAILABLE || result->status == BATON_INVALID || result->http_status == 401 ||
@@ -47,6 +58,12 @@ bool refusal_may_pass(const struct baton_result *result)
 bool refusal_is_own_firing(const struct baton_result *result)
 {
     return (result->facts & (BATON_SAME_OCCURRENCE | BATON_RETRY_DELAY)) != 0;
+}
+
+bool refusal_is_taken_firing(const struct baton_result *result)
+{
+    return (result->facts & BATON_SAME_OCCURRENCE) != 0 || has_code(result, "occurrence_done") ||
+           has_code(result, "attempts_exhausted");
 }
 
 bool refusal_is_blocked(const struct baton_result *result)

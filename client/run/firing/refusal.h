@@ -16,6 +16,11 @@ enum refusal_kind refusal_kind_of(const struct baton_result *result);
 /* Whether the kind is REFUSAL_DENIED or REFUSAL_INVALID. */
 bool refusal_is_rejection(const struct baton_result *result);
 
+/* Whether the service is unreachable or has no leader. That includes a host name that doesn't resolve and a proxy's 404,
+ * because both occur while a container restarts. It excludes any other wrong endpoint, such as one with an untrusted
+ * certificate, and a cluster that is too old for the request. */
+bool refusal_is_outage(const struct baton_result *result);
+
 /* Whether the error may be temporary: an outage, HTTP 401 or 429, or BATON_INVALID, which includes an API token that
  * can't be read. A token may be refused or unreadable while it is being rotated. After these errors, callers keep a
  * job's result so that it can be reported later. */
@@ -23,6 +28,9 @@ bool refusal_may_pass(const struct baton_result *result);
 
 /* Whether the cause is a running attempt of the same firing, or the retry delay after one. */
 bool refusal_is_own_firing(const struct baton_result *result);
+
+/* Whether the firing is running, has succeeded, or has used up its attempts. */
+bool refusal_is_taken_firing(const struct baton_result *result);
 
 /* Whether something other than the firing's own attempts keeps it from starting for now: another run, a full group, a
  * cool-down or anything with the code `frozen`. */

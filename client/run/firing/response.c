@@ -121,17 +121,23 @@ static void handle_outage(struct step *step, const struct baton_result *result)
 {
     struct firing *firing = step->firing;
     uint64_t until_ms = standby_outage_until_ms(step, result);
+    if (step_time_until(step, until_ms) == 0 && refusal_is_outage(result)) {
+        /* No other wait is left, so the firing's `outage_end_ms` applies. That time may be the job's next firing, so it
+         * also ends a request that is still being repeated. */
+        until_ms = firing->repeat_until_ms = step->now->boot_ms + step_outage_left_ms(step);
+    }
     uint64_t left_ms = step_time_until(step, until_ms);
     /* If this host only stands by during another host's last attempt, the outage is not reported. The previous refusal
      * remains the reported reason why the host did not run the firing. */
     step->decision.is_silent = standby_awaits_last_attempt(firing);
     firing->is_blocked = firing->is_blocked || firing->standby_until_ms == 0;
-    firing->is_settled = left_ms == 0;
     firing->queues = firing->queues && !step->rules->is_agent;
     step_back_off(step, 0, until_ms);
     /* If the service has said when to ask again (`remaining_ms`), wait at least that long, but not beyond
      * `until_ms`. */
     firing->ask_ms = MAX(firing->ask_ms, step->now->boot_ms + MIN(result->remaining_ms, left_ms));
+    /* A request at `outage_end_ms` itself could take the lock from the next firing. */
+    firing->is_settled = left_ms == 0 || firing->ask_ms == firing->repeat_until_ms;
 }
 
 /* Whether the host gives up recording its decline, after the request that carried the decline has failed in an
@@ -221,7 +227,8 @@ void response_handle(struct step *step, const struct firing_response *response)
 {
     const struct baton_result *result = response->result;
     struct firing *firing = step->firing;
-    firing->fresh_until_ms = 0;
+    firing->fresh_until_ms = firing->repeat_until_ms = 0;
+    firing->has_met_outage = firing->has_met_outage || refusal_is_outage(result);
     if (result->status == BATON_UNAVAILABLE && !drops_decline(step)) {
         handle_outage(step, result);
         return;

@@ -155,6 +155,11 @@ static uint64_t last_attempt_until_ms(const struct step *step, const struct firi
     return firing->last_attempt_until_ms;
 }
 
+static uint64_t lapse_until_ms(const struct step *step, const struct firing_response *response)
+{
+    return step->now->boot_ms + response->result->remaining_ms + EXPIRY_LAG_MS;
+}
+
 static uint64_t obstacle_until_ms(const struct step *step, const struct firing_response *response,
                                   enum wait_obstacle obstacle)
 {
@@ -162,7 +167,7 @@ static uint64_t obstacle_until_ms(const struct step *step, const struct firing_r
     case WAIT_BRIEFLY:
         return last_attempt_until_ms(step, response);
     case WAIT_LAPSE:
-        return step->now->boot_ms + response->result->remaining_ms + EXPIRY_LAG_MS;
+        return lapse_until_ms(step, response);
     default:
         return limit_until_ms(step, obstacle);
     }
@@ -170,18 +175,23 @@ static uint64_t obstacle_until_ms(const struct step *step, const struct firing_r
 
 /* Returns until when the host waits because a different firing holds the lock or slot, or 0 if there is no such wait.
  * That firing's holder may be dead, or may never confirm its grant. The table has a row for each of these cases, in
- * addition to the row for the refusal's obstacle. */
+ * addition to the row for the refusal's obstacle. After an outage, the host waits for any unconfirmed grant, which may
+ * even be its own. */
 static uint64_t holder_until_ms(const struct step *step, const struct firing_response *response)
 {
     const json_t *holder = json_array_get(json_object_get(response->problem, "holders"), 0);
+    bool is_provisional = json_is_true(json_object_get(holder, "provisional"));
     uint64_t until_ms = 0;
+    if (is_provisional && step_rides_out_outage(step)) {
+        return lapse_until_ms(step, response);
+    }
     if (refusal_is_own_firing(response->result) || !json_is_string(json_object_get(holder, "occurrence"))) {
         return 0;
     }
     if (step->rules->attempts > 1 && !firing_skips_overlap(step->firing, response->result)) {
         until_ms = obstacle_until_ms(step, response, WAIT_FOR_EARLIER_FIRING);
     }
-    if (json_is_true(json_object_get(holder, "provisional"))) {
+    if (is_provisional) {
         uint64_t lapse_ms = obstacle_until_ms(step, response, WAIT_FOR_UNCONFIRMED_GRANT);
         until_ms = MAX(until_ms, lapse_ms);
     }
@@ -231,7 +241,8 @@ static uint64_t service_until_ms(const struct step *step, const struct baton_res
     const struct firing *firing = step->firing;
     /* Decide whether the host keeps retrying. If the request needs a newer feature version than the cluster has, only a
      * standby does, because the upgrade may take a long time. */
-    bool persists = (result->facts & RESULT_AWAITS_UPGRADE) != 0 ? step->rules->stands_by : step_is_persistent(step);
+    bool awaits_upgrade = (result->facts & RESULT_AWAITS_UPGRADE) != 0;
+    bool persists = awaits_upgrade ? step->rules->stands_by : wait_table_find(step->rules, WAIT_FOR_SERVICE) != WAIT_NO;
     if (!persists) {
         /* A plain lock does not ask again, because its request has already used up its `wait`. */
         return step_is_plain_lock(step) ? 0 : firing->wait_until_ms;

@@ -64,7 +64,18 @@ bool step_is_plain_lock(const struct step *step)
     return !step->rules->stands_by && !step->rules->has_timetable;
 }
 
+uint64_t step_outage_left_ms(const struct step *step)
+{
+    int64_t left_ms = step->firing->outage_end_ms - step->now->wall_ms;
+    return left_ms > 0 ? MIN((uint64_t)left_ms, step->left_ms) : 0;
+}
+
+bool step_rides_out_outage(const struct step *step)
+{
+    return step->firing->has_met_outage && step_outage_left_ms(step) > 0;
+}
+
 bool step_is_persistent(const struct step *step)
 {
-    return wait_table_find(step->rules, WAIT_FOR_SERVICE) != WAIT_NO;
+    return wait_table_find(step->rules, WAIT_FOR_SERVICE) != WAIT_NO || step_rides_out_outage(step);
 }

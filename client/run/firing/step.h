@@ -39,6 +39,13 @@ bool step_retry_grant(struct step *step);
  * `wait_ms`. */
 bool step_is_plain_lock(const struct step *step);
 
+/* Returns the time left until the firing's `outage_end_ms`, or until its `last_start_ms` if that is earlier. */
+uint64_t step_outage_left_ms(const struct step *step);
+
+/* Whether the host has met an outage, and the firing's `outage_end_ms` has not come. The outage may have left a grant
+ * that no host will use. */
+bool step_rides_out_outage(const struct step *step);
+
 /* Whether the host is persistent, which means that it asks again after an outage or a lost grant. */
 bool step_is_persistent(const struct step *step);
 

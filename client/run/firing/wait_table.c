@@ -97,7 +97,7 @@ static enum wait_limit row_find_longest(const struct row *row, const struct firi
 /* Whether the table's `limit` also applies to a `baton run` that is not a standby. Cron starts `baton run` on every
  * host, and the processes that are refused should normally exit at once. Such a process waits mainly where no other
  * host could run the job in its place. The cases are a wait for a turn, a wait for `only_if`, and an outage if the host
- * is a participant with a window. */
+ * is a participant with a window. In other outages it waits until the firing's `outage_end_ms`. */
 static bool waits_without_standby(const struct firing_rules *rules, enum wait_obstacle obstacle, enum wait_limit limit)
 {
     if (obstacle == WAIT_FOR_SERVICE) {

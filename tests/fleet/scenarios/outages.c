@@ -49,6 +49,165 @@ SCENARIO(nothing_is_requested_after_its_window)
     expect_exit(run, 125, "03:04:57..03:05:03");
 }
 
+/* ---- `baton run` in an outage ---- */
+
+#define AT_THREE "--cron '0 3 * * *'"
+
+SCENARIO(an_outage_delays_a_run_and_keeps_its_order)
+{
+    baton_ok("schedule set dump " AT_THREE);
+    node_kill(0);
+    advance_to("03:00");
+    struct process *runs[] = {baton_start("a", "run dump " AT_THREE " --only-if true -- work 2m"),
+                              baton_start("b", "run dump " AT_THREE " -- work 2m"),
+                              baton_start("c", "run upload " AT_THREE " --after dump -- work 1m")};
+    advance_to("03:09");
+    node_start(0);
+    advance_to("03:14");
+    expect_runs("dump 03:00 on any at 03:09..03:09:06", "upload 03:00 on c at 03:11..03:11:12");
+    for (size_t i = 0; i < _Countof(runs); i++) {
+        expect_int(runs[i]->exit_code, 0);
+        expect_int(count_of(errors_of(runs[i]), "\n"), 1);
+        expect_contains(errors_of(runs[i]), "lock service unavailable, still trying");
+    }
+    expect_text(attempts_of("upload"), "c succeeded");
+}
+
+SCENARIO(each_line_has_its_limit_in_an_outage)
+{
+    static const char *const cases[][2] = {
+        {AT_THREE, "03:11:58..03:12:03"}, /* counted from the start of the process */
+        {AT_THREE " --timeout 2s", "03:11:58..03:12:03"},
+        {AT_THREE " --timeout 15m", "03:16:55..03:17:03"},
+        {AT_THREE " --wait 20m", "03:22..03:22:11"},
+        {AT_THREE " --window 5m --margin 1m", "03:03:58..03:04:04"},
+        {AT_THREE " --window 30m --margin 1m", "03:28:58..03:29:04"},
+        {"--cron '0 3 * * *; 7 3 * * *' --window 1h", "03:06:58..03:07:02"},
+        {"--every 15m --window 1h", "03:14:58..03:15:02"},
+        {"--every 15m --window 30m --margin 1m --attempts 2", "03:28:58..03:29:04"},
+        {"--cron @manual", "03:02:07..03:02:11"},
+        {"--cron '@at 2027-03-02 03:00'", "03:02:07..03:02:11"},
+        {"--occurrence @day --ttl 1m", "03:02:07..03:02:11"},
+    };
+    struct process *runs[_Countof(cases)];
+    node_kill(0);
+    advance_to("03:02");
+    for (size_t i = 0; i < _Countof(cases); i++) {
+        runs[i] = baton_start("a", "run backup %s -- work 1m", cases[i][0]);
+    }
+    advance_to("03:30");
+    for (size_t i = 0; i < _Countof(cases); i++) {
+        expect_exit(runs[i], 125, cases[i][1]);
+    }
+}
+
+SCENARIO(a_stop_signal_or_a_refusal_ends_the_wait_in_an_outage)
+{
+    advance_to("03:00");
+    proxy_refuse("POST /locks", 404, "no such route");
+    struct process *stopped = baton_start("a", "run backup " AT_THREE " --timeout 1m -- work 1m");
+    struct process *denied = baton_start("b", "run backup " AT_THREE " -- work 1m");
+    advance_to("03:01:10");
+    process_signal(stopped, SIGTERM);
+    advance_to("03:02");
+    expect_exit(stopped, 128 + SIGTERM, "03:01:10");
+    proxy_refuse("POST /locks", 401, "{'code': 'unauthorized'}");
+    advance_to("03:03");
+    expect_exit(denied, 77, "03:02..03:02:05");
+    expect_no_runs();
+}
+
+SCENARIO(a_grant_that_lapsed_in_an_outage_is_requested_again)
+{
+    advance_to("03:00");
+    host("a")->loss_per_mille = 1000;
+    struct process *run = baton_start("a", "run backup " AT_THREE " -- work 1m");
+    advance_to("03:00:03");
+    expect_json(lock_of("backup"), "{'held': true}");
+    host("a")->is_cut_off = true;
+    host("a")->loss_per_mille = 0;
+    advance_to("03:03");
+    host("a")->is_cut_off = false;
+    advance_to("03:05");
+    expect_runs("backup 03:00 on a at 03:03..03:03:12");
+    expect_int(run->exit_code, 0);
+}
+
+SCENARIO(a_grant_that_an_outage_left_unconfirmed_does_not_cost_the_firing)
+{
+    advance_to("03:00");
+    proxy_refuse("/renew", 503, "{}");
+    struct process *run = baton_start("a", "run backup " AT_THREE " -- work 1m");
+    advance_to("03:00:01");
+    expect_json(lock_of("backup"), "{'holders': [{'provisional': true}]}");
+    node_kill(0);
+    proxy_pass();
+    advance_to("03:03");
+    node_start(0);
+    advance_to("03:05");
+    expect_runs("backup 03:00 on a at 03:03..03:03:15");
+    expect_int(run->exit_code, 0);
+}
+
+SCENARIO(the_estimate_of_a_policy_must_still_fit_after_an_outage)
+{
+    baton_ok("schedule set backup --estimate 45m");
+    node_kill(0);
+    advance_to("03:00");
+    struct process *run = baton_start("a", "run backup " AT_THREE " --window 1h -- work 45m");
+    advance_to("03:30");
+    node_start(0);
+    advance_to("03:31");
+    expect_json(status_file_of(run), "{'code': 'outside_window'}");
+    expect_no_runs();
+}
+
+SCENARIO(a_late_success_ends_the_halt_of_a_round)
+{
+    advance_to("03:00");
+    struct process *first = baton_start("a", "run compact " AT_THREE " --each-host -- work 10s");
+    struct process *closed = baton_start("a", "run dump " AT_THREE " --window 1m -- work 10s");
+    advance_to("03:00:05");
+    baton_start("b", "run compact " AT_THREE " --each-host -- work 10s");
+    host("a")->is_cut_off = true;
+    advance_to("03:50");
+    expect_int(execution_count("work"), 2);
+    host("a")->is_cut_off = false;
+    advance_to("03:51");
+    expect_exit(first, 0, "03:50..03:50:12");
+    expect_exit(closed, 0, "03:50..03:50:12");
+    expect_firing("compact@a", "03:00", "{'state': 'succeeded'}");
+    expect_firing("compact@b", "03:00", "{'state': 'succeeded'}");
+    expect_firing("dump", "03:00", "{'state': 'succeeded'}");
+}
+
+SCENARIO(each_result_has_its_limit_in_an_outage)
+{
+    static const struct {
+        const char *options;
+        int exit_code;
+        const char *end;
+    } cases[] = {
+        {AT_THREE " -- work", 0, "04:00:10..04:00:22"},
+        {"--every 15m --window 1h -- work", 0, "03:14:45..03:15"},
+        {"--every 15m --ttl 30m -- work", 0, "03:29:55..03:30:12"},
+        {"--every 15m --window 90m --each-host -- work", 0, "04:30..04:30:12"},
+        {AT_THREE " -- fail", 3, "03:00:55..03:01:12"},
+        {"--ttl 1m -- work", 0, "03:00:55..03:01:12"},
+    };
+    struct process *runs[_Countof(cases)];
+    advance_to("03:00");
+    for (size_t i = 0; i < _Countof(cases); i++) {
+        runs[i] = baton_start("a", "run job-%zu %s 10s", i, cases[i].options);
+    }
+    advance_to("03:00:05");
+    node_kill(0);
+    advance_to("04:31");
+    for (size_t i = 0; i < _Countof(cases); i++) {
+        expect_exit(runs[i], cases[i].exit_code, cases[i].end);
+    }
+}
+
 SCENARIO(a_result_outlasts_an_outage_unless_a_signal_ends_it)
 {
     advance_to("03:00");
@@ -80,6 +239,29 @@ SCENARIO_WITH_NODES(a_killed_leader_changes_nothing_for_a_run, 3)
     expect_exit(run, 0, "03:05");
     expect_json(status_file_of(run), "{'outcome': 'succeeded'}");
     expect_text(attempts_of("backup"), "a succeeded");
+}
+
+/* ---- an agent's locks and declarations ---- */
+
+SCENARIO(a_ttl_that_is_longer_than_the_window_carries_a_run_through_an_outage)
+{
+    baton_ok("schedule set capped --max-ttl 10m");
+    baton_ok("schedule set refused --max-ttl 10m");
+    agent_start("a", "defaults: {ttl: 30m, window: 1m, shell: work 5m}\njobs:\n"
+                     "- {job: dump, " NIGHTLY "}\n"
+                     "- {job: capped, " NIGHTLY "}\n"
+                     "- {job: refused, " NIGHTLY ", window: 5h}\n");
+    advance_to("03:00:10");
+    expect_json(lock_of("dump"), "{'holders': [{'ttl_ms': 1800000}]}");
+    expect_json(lock_of("capped"), "{'holders': [{'ttl_ms': 600000}]}");
+    node_kill(0);
+    advance_to("03:04");
+    node_start(0);
+    advance_to("03:06");
+    expect_text(attempts_of("dump"), "a succeeded");
+    expect_text(attempts_of("capped"), "a succeeded");
+    expect_json(http("GET /status/capped"), "{'state': 'ok'}");
+    expect_int(execution_count("work"), 2);
 }
 
 SCENARIO(a_delayed_declaration_does_not_bring_back_a_job_that_was_removed_during_an_outage)

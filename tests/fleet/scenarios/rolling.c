@@ -269,7 +269,7 @@ SCENARIO(a_run_with_a_window_waits_out_an_outage_from_its_first_request)
     struct process *patient = baton_start("a", RUN_EACH " --window 5h -- work 1m");
     struct process *other = baton_start("b", RUN_EACH " -- work 1m");
     advance_to("03:30");
-    expect_exit(other, 125, "03:00:10");
+    expect_exit(other, 125, "03:09:58..03:10:03");
     host("a")->is_cut_off = false;
     advance_to("03:32");
     expect_runs("compact@a 03:00 on a at 03:30..03:30:12");

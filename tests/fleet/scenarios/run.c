@@ -49,8 +49,8 @@ SCENARIO(a_wait_without_a_firing_fails_unless_the_skip_was_asked_for)
         bool says_why;
     } cases[] = {
         {"", 75, true},
-        {"-E 0", 0, true},
-        {"-E 9", 9, true},
+        {"-E 0", 0, false},
+        {"-E 9", 9, false},
         {"--overlap skip", 0, false},
         {"--skip-if passes", 0, false},
         {"--only-if fails", 0, false},
@@ -70,6 +70,29 @@ SCENARIO(a_wait_without_a_firing_fails_unless_the_skip_was_asked_for)
     expect_int(paused->exit_code, 75);
     expect_contains(errors_of(paused), "baton resume deploy");
     expect_int(execution_count("work"), 0);
+}
+
+SCENARIO(a_wait_for_a_firing_of_the_clusters_timetable_ends_in_a_skip)
+{
+    baton_ok("schedule set backup --cron '0 3 * * *' --enforced");
+    baton_ok("schedule set broken --cron '0 3 * * *' --enforced");
+    advance_to("03:00");
+    baton_start("a", "run backup --ttl 1m -- work 30s");
+    baton("run broken --ttl 1m -- fail 1s");
+    static const char *const cases[][2] = {{"backup --wait 5s", "lock_held"},
+                                           {"backup --wait 5m", "occurrence_done"},
+                                           {"broken --wait 5s", "attempts_exhausted"}};
+    for (size_t i = 0; i < _Countof(cases); i++) {
+        struct process *run = baton("run %s --ttl 1m -- work 1s", cases[i][0]);
+        expect_int(run->exit_code, 0);
+        expect_json(status_file_of(run), format("{'code': '%s'}", cases[i][1]));
+        expect_text(errors_of(run), "");
+    }
+    advance_to("02:00+1d");
+    peer_acquire("backup", "'occurrence': 'older'");
+    advance_to("03:00+1d");
+    expect_int(baton("run backup --ttl 1m --wait 5s -- work 1s")->exit_code, 75);
+    expect_int(execution_count("work"), 1);
 }
 
 static const char *run_for_the_day(const char *holder, const char *time)

@@ -410,10 +410,8 @@ SCENARIO(a_member_under_cron_reports_until_its_window_ends)
 {
     advance_to("03:00");
     struct process *member = baton_start("a", "run compact --cron '0 3 * * *' --each-host --window 23h -- work 20s");
-    struct process *plain = baton_start("a", "run other --cron '0 3 * * *' --window 23h -- true 20s");
     advance_to("03:00:10");
     cut_off_until_halted(COMPACT);
-    expect_exit(plain, 0, "03:01..03:01:15");
     advance_to("05:00");
     expect_late_success();
     expect_exit(member, 0, "05:00..05:00:15");
