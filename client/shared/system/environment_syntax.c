@@ -64,9 +64,13 @@ static void read_escape(struct environment_reader *reader, bool is_quoted)
 }
 
 /* Whether the ` or $( at `opening` in the decoded value begins a command, as in `hostname` or db-$(date +%F), and not a
- * name in SQL, as in shop.`orders`, in Host(`shop`) or a part of a password. `text` is what follows it. */
+ * name in SQL, as in shop.`orders`, in Host(`shop`) or a part of a password. `text` is what follows it. No password
+ * contains "$(date ", so that counts after any character. */
 static bool begins_command(const struct environment_reader *reader, const char *opening, const char *text, char closing)
 {
+    if (closing == ')' && strncmp(text, "date ", strlen("date ")) == 0) {
+        return true;
+    }
     size_t len = strspn(text, "abcdefghijklmnopqrstuvwxyz/");
     const char *separators = closing == '`' ? "-_/" : "-_/.";
     return (opening == reader->value || strchr(separators, opening[-1]) != nullptr) && len >= 2 &&
