@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "run/naming.h"
+#include "run/occurrence/cron_zone.h"
 #include "shared/system/errors.h"
 
 enum {
@@ -13,6 +15,7 @@ enum {
     AHEAD_MINUTES = 60,           /* the node's clock may be behind the controller's */
     LATE_MINUTES = 366 * 24 * 60, /* a Job may be suspended, or start long after a missed firing */
     NAME_BYTES = 63,              /* the longest Job name, which must fit into a label value */
+    WHY_BYTES = 400,
 };
 
 static bool is_job_name(const char *name)
@@ -36,6 +39,39 @@ static bool planned_time(const char *name, int64_t *planned_s)
     }
     *planned_s = minutes * MINUTE_S;
     return true;
+}
+
+/* Whether the timetable fires at `at_s`, and cron would not repeat that firing if the clocks went back. */
+static bool fires_once(const struct timetable *timetable, int64_t at_s)
+{
+    struct timetable parts[TIMETABLE_PARTS];
+    size_t count = timetable_split(timetable, parts);
+    for (size_t i = 0; i < count; i++) {
+        if (parts[i].cron.is_wildcard && timetable_fires_at(&parts[i], at_s)) {
+            return false;
+        }
+    }
+    return timetable_fires_at(timetable, at_s) && timetable_has_fixed_times(timetable, at_s);
+}
+
+/* Returns the firing of a Job that is planned for `planned_s`. When the clocks go back, Kubernetes creates two Jobs for
+ * one local time. `naming_open` reports an invalid timetable or zone later. */
+static int64_t firing_of(const struct spec *spec, int64_t planned_s)
+{
+    struct baton_timetable declaration = {.cron = spec->cron, .timezone = spec->timezone};
+    char default_zone[ZONE_NAME_BYTES];
+    char why[WHY_BYTES];
+    const char *source;
+    if (spec->cron != nullptr && spec->timezone == nullptr && cron_zone_name(default_zone, &source, why, sizeof why)) {
+        declaration.timezone = default_zone;
+    }
+    struct timetable timetable;
+    struct zone zone;
+    if (!naming_load_timetable(&declaration, &timetable, &zone)) {
+        return planned_s;
+    }
+    int64_t first_s = zone_instant(&zone, planned_s + zone_offset(&zone, planned_s));
+    return fires_once(&timetable, first_s) ? first_s : planned_s;
 }
 
 /* Drops all options about firings. A manual Job has the same command line as the scheduled ones, but must run without
@@ -66,7 +102,7 @@ bool kubernetes_job_apply(struct run_options *options)
     }
     int64_t planned_s = 0;
     if (planned_time(name, &planned_s)) {
-        clock_format_s(planned_s, options->kubernetes_firing);
+        clock_format_s(firing_of(&options->spec, planned_s), options->kubernetes_firing);
         options->occurrence = options->kubernetes_firing;
     } else {
         take_plain_lock(options);

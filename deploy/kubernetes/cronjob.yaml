@@ -51,7 +51,8 @@ spec:
           containers:
             - name: nightly
               image: docker.io/library/busybox:1
-              command: [/baton/baton, run, nightly, --verbose, --ttl, 10m, --]
+              # Under `concurrencyPolicy: Replace`, the previous pod has the lock until it exits. Keep --wait above its grace period.
+              command: [/baton/baton, run, nightly, --verbose, --ttl, 10m, --wait, 45s, --]
               args: [env]
               # The endpoint, and with TLS the path of the CA. The chart creates it.
               envFrom:

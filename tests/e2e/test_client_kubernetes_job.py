@@ -1,5 +1,6 @@
 """`baton run --kubernetes-job`: the firing is in the name of a CronJob's Job, and a manual Job takes a plain lock."""
 
+import calendar
 import time
 
 from harness import check, equal
@@ -46,6 +47,23 @@ def test_a_manual_job_uses_no_firing_of_the_timetable():
     equal(job(schedule, f"x-{minute}", options), f"ran {instant(minute)}\n", "the firing")
     equal(job(schedule, f"x-{minute}", options), "", "the firing again")
     equal(job(schedule, "x-manual-2", options), "ran plain\n", "after the firing")
+
+
+def test_a_repeated_hour_has_the_firings_that_cron_would_make():
+    first = calendar.timegm((2100, 10, 31, 0, 0, 0)) // 60  # 02:00 in Berlin, and again an hour later
+    berlin = ["--timezone", "Europe/Berlin"]
+    rows = [
+        (["--cron", "0 2 * * *", *berlin], first),
+        (["--cron", "0 2 * * *"], first),  # the pod's own zone
+        (["--cron", "*/30 12 * * *; 0 2 * * *", *berlin], first),
+        (["--cron", "*/30 0-6 * * *; 0 2 * * *", *berlin], first + 60),
+        (["--cron", "0 0-23 * * *", *berlin], first + 60),
+        ([], first + 60),
+    ]
+    for options, firing in rows:
+        env = {"BATON_KUBERNETES_JOB": f"x-{first + 60}", **clock_at("2100-10-31 01:00:05", TZ="Europe/Berlin")}
+        run = Run(node(), fresh(), *TELL, options=options, env=env)
+        equal((run.wait(), run.out), (0, f"ran {instant(firing)}\n"), f"{options}: {run.err}")
 
 
 def test_a_manual_job_does_not_overlap_a_scheduled_one():
