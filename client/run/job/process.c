@@ -70,11 +70,18 @@ static void die_with(pid_t guard)
     }
 }
 
+static bool is_setsid(const char *program)
+{
+    const char *slash = strrchr(program, '/');
+    return strcmp(slash != nullptr ? slash + 1 : program, "setsid") == 0;
+}
+
 void process_become(const struct guard_setup *setup, pid_t guard)
 {
     die_with(guard);
     cgroup_join(&setup->cgroup);
-    if (setup->options.note_group != nullptr && setup->options.note_group(setup->options.held_fd)) {
+    bool gets_group = setup->options.note_group != nullptr && setup->options.note_group(setup->options.held_fd);
+    if (gets_group && !is_setsid(setup->options.command[0])) { /* setsid creates the group itself */
         (void)setpgid(0, 0);
     }
     restore_signals(setup->options.heritage);
