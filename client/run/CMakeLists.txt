@@ -28,6 +28,7 @@ add_library(baton_run STATIC
     status.c
     ttl.c
     verify.c
+    work_limit.c
     zone_change.c
     occurrence/cron_zone.c
     occurrence/occurrence.c

@@ -19,6 +19,7 @@
 #include "lib/lock.h"
 #include "lib/result.h"
 #include "run/occurrence/cron_zone.h"
+#include "run/work_limit.h"
 #include "shared/system/errors.h"
 
 /* A second stop request within this time counts as the same request. For example, `timeout` sends its signal both to
@@ -27,6 +28,9 @@ enum { AGAIN_MS = 1000 };
 
 /* How long to wait for the command's last lines to be logged, so that they precede the log lines about its end. */
 enum { LAST_LINES_MS = 250 };
+
+/* How long a failed command's background work may go on, for example to deliver a mail about the failure. */
+constexpr uint64_t FAILURE_WAIT_MS = 10000;
 
 /* Stops the command, with a grace period. A later call, at least AGAIN_MS after the first, kills it at once. */
 static void stop(struct attempt *attempt)
@@ -195,7 +199,9 @@ static struct job_result execute(struct attempt *attempt)
         .max_runtime_ms = spec->max_runtime_ms > 0 ? spec->max_runtime_ms - run->report.duration_ms : 0,
         .kill_after_ms = run->grant.stop_times.kill_after_ms,
         .keeps_children = spec->children == CHILDREN_KEEP,
-        .wait_ms = CLOCK_HOUR_MS,
+        .wait_ms = WORK_LIMIT_MS,
+        .wait_until_ns = attempt->work_until_ms * NS_PER_MS,
+        .failure_wait_ms = spec->children == CHILDREN_STOP ? 0 : FAILURE_WAIT_MS,
         .note_group = needs_own_group(run) ? record_note_group : nullptr,
         .output_fds = run->relay.shared != nullptr ? run->relay.fds : nullptr,
     };
@@ -412,7 +418,8 @@ static enum firing_event end_turn(struct attempt *attempt, enum reboot_end reboo
 static enum firing_event supervise(struct attempt *attempt)
 {
     struct run *run = attempt->run;
-    if (run->grant.delay_ms > 0 && !rest(attempt, run->grant.delay_ms, false)) {
+    attempt->work_until_ms = work_limit_until_ms(run);
+    if (is_called_off(run, false) || (run->grant.delay_ms > 0 && !rest(attempt, run->grant.delay_ms, false))) {
         run_abandon(run, nullptr);
         return FIRING_HANDED_BACK;
     }

@@ -60,11 +60,11 @@ static bool send_message(int channel, const json_t *message)
  * which the agent has reached the service. */
 static bool send_with_job(int channel, const struct handover *handover, json_t *message, const struct spec *spec)
 {
-    json_t *job =
-        json_pack("{s:s?, s:s?, s:s, s:I, s:b, s:b, s:b, s:o}", "owner", handover->owner, "records", handover->records,
-                  "agent", handover->agent, "margin_ms", (json_int_t)handover->margin_ms, "is_directory_optional",
-                  handover->is_directory_optional, "checks_expiry", handover->checks_expiry, "has_ttl",
-                  spec->ttl_ms != 0, "addresses", known_addresses_export());
+    json_t *job = json_pack("{s:s?, s:s?, s:s, s:I, s:b, s:b, s:b, s:b, s:o}", "owner", handover->owner, "records",
+                            handover->records, "agent", handover->agent, "margin_ms", (json_int_t)handover->margin_ms,
+                            "is_directory_optional", handover->is_directory_optional, "checks_expiry",
+                            handover->checks_expiry, "has_ttl", spec->ttl_ms != 0, "has_group",
+                            spec->constraints.group != nullptr, "addresses", known_addresses_export());
     errno = ENOMEM;
     return json_object_update_new(message, job) == 0 && put_commands(message, spec) && send_message(channel, message);
 }
@@ -114,6 +114,7 @@ bool handover_receive(int channel, struct handover *handover, struct firing *fir
         .checks_expiry = json_is_true(json_object_get(message, "checks_expiry")),
         .margin_ms = (uint64_t)integer_of(message, "margin_ms"),
         .has_ttl = json_is_true(json_object_get(message, "has_ttl")),
+        .has_group = json_is_true(json_object_get(message, "has_group")),
         .window_until_ms = (uint64_t)integer_of(message, "window_until_ms"),
         .is_stored = json_is_true(json_object_get(message, "is_stored")),
         .agent_began_ms = (uint64_t)integer_of(message, "agent_began_ms"),

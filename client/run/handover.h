@@ -38,6 +38,7 @@ struct handover {
     const char *owner;                         /* the user whose own crontab has the job; NULL: none */
     uint64_t margin_ms;
     bool has_ttl;             /* the job has the key `ttl`; set only by `handover_receive` */
+    bool has_group;           /* likewise for the key `group` */
     uint64_t window_until_ms; /* the end of an explicit window or a trigger's, on CLOCK_BOOTTIME; 0: none */
     bool is_stored;           /* this process resumes the turn of an earlier one, which stored the message */
     uint64_t agent_began_ms;  /* with `is_stored`: when the current agent started, on CLOCK_BOOTTIME */

@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 
 import harness
 import marks
-from client_setups import with_mount
+from client_setups import fault_library, with_mount
 from fleet import Host, send
 from harness import check, equal, shared_cluster, short_period, unique, wait_for
 from runs import Run, children, environment, is_alive
@@ -140,6 +140,51 @@ def test_by_default_a_run_succeeds_only_once_its_background_work_has_finished() 
             equal(run.process.wait(30), code, f"the exit code: {cause}")
         shown = ask("show", name, "--json")
         equal("the background work of sh (timeout" in shown, code != 0, shown)
+
+
+def test_background_work_outlasts_the_hour_only_if_no_run_needs_the_lock_before_the_next_firing() -> None:
+    hour = int(time.time()) // 3600
+    nightly = f"0 {hour % 24} * * *"
+    own = ["--cron", nightly, "--timezone", "UTC"]
+    stopped = {
+        "plain": [],
+        "attempts": [*own, "--attempts", "2", "--retry-delay", "1h"],
+        "rolling": [*own, "--each-host"],
+        "group": [*own, "--group", unique("group")],
+        "list": ["--cron", f"{nightly}; 30 {(hour + 1) % 24} * * *", "--timezone", "UTC"],
+    }
+    awaited = {"own": own, "clusters": ["--occurrence", "@firing"], "endless": own}
+    names = {case: unique(case) for case in [*stopped, *awaited, "agents", "agents-group"]}
+    baton("schedule", "set", names["clusters"], *own, env=service())
+    with open_directory() as home:
+        clock = {**fault_library("clock_faults"), "CLOCK_FAULTS_FILE": str(home / "clock")}
+        (home / "clock").touch()
+        (home / "job").write_text(f'(while kill -0 $$; do sleep 0.05; done; touch "$1.alone"; {GATE} "$1.go") 2>/dev/null &', encoding="utf-8")
+        runs = {
+            case: Run(shared_cluster().nodes[0], names[case], "sh", "job", case, options=["--ttl", "2d", *options], env=clock, cwd=home)
+            for case, options in (stopped | awaited).items()
+        }
+        crontab = (
+            f"HOME={home}\n# baton defaults: children=wait ttl=2d timezone=UTC\n# baton: job={names['agents']}\n0 {(hour - 2) % 24} * * * sh job agents\n"
+            f"# baton: job={names['agents-group']} group={unique('group')}\n0 {(hour - 2) % 24} * * * sh job agents-group\n"
+        )
+        with Host(unique("host"), ["--crontab", str(write_crontab(crontab)), "--set", "listen=off"], shared_cluster().nodes, env=clock) as host:
+            for name in (names["agents"], names["agents-group"]):
+                wait_for(lambda name=name: shared_cluster().nodes[0].request("POST", f"/schedules/{name}/trigger", {}).status < 300, "the trigger")
+            wait_for(lambda: all((home / f"{case}.alone").exists() for case in names), "all commands have exited", 60)
+            os.truncate(home / "clock", 2 * 3600)
+            for case in stopped:
+                wait_for(lambda run=runs[case]: "was stopped" in run.err, f"the work is stopped: {case}")
+                runs[case].process.terminate()  # it may stand by for its next attempt
+                runs[case].process.wait(30)
+            wait_for(lambda: "outcome=max_runtime" in host.log, "the agent's job in a group is stopped")
+            for case in ("own", "clusters", "agents"):
+                (home / f"{case}.go").touch()
+            equal([runs[case].process.wait(30) for case in ("own", "clusters")], [0, 0], "the exit codes")
+            wait_for(lambda: "outcome=succeeded" in host.log, "the agent's other job succeeds")
+        equal(runs["endless"].process.poll(), None, "the endless work's exit code")
+        os.truncate(home / "clock", (hour + 24) * 3600 - 120 - int(time.time()))
+        equal(runs["endless"].process.wait(30), 124, "two minutes before the next firing")
 
 
 def test_a_daemon_lives_on_unless_another_try_can_follow() -> None:

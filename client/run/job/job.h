@@ -21,6 +21,7 @@
  * The command stays in the caller's session and process group, as with `env` or `flock`, so the terminal, pipelines, ^C
  * and ^Z work as usual. Signals from the terminal reach the command directly, so the caller must not forward them.
  * With `note_group`, it leads a process group instead, as under cron, so that its `kill 0` doesn't reach the caller.
+ * The program `setsid` is the exception: as a group leader it would fork, and its exit code would be lost.
  *
  * *Background work* means the processes that outlive the command and are still in that session. A daemon has left the
  * session with setsid. While the job waits for background work, its daemons keep running, because the work may need
@@ -72,6 +73,8 @@ struct job_options {
     bool keeps_children;                 /* if the command exits by itself, its descendants are left running */
     bool waits_after[JOB_EXIT_CODES];    /* the exit codes after which the job waits for background work */
     uint64_t wait_ms;                    /* the limit of that wait, if there is no `max_runtime_ms` */
+    uint64_t wait_until_ns;              /* on CLOCK_BOOTTIME; replaces the limit of `wait_ms` if it is later */
+    uint64_t failure_wait_ms;            /* the wait after any other end of the command; it never changes the result */
     bool spares_after[JOB_EXIT_CODES];   /* the exit codes after which daemons are left running */
     const int *output_fds;               /* two descriptors above 2, for stdout and stderr; NULL: the caller's */
     int input_fd;                        /* if above 2, the command's stdin; otherwise it gets the caller's */
@@ -132,8 +135,8 @@ void job_extend(struct job *job, uint64_t deadline_ns);
  * deadline requires that, and at once after a second call. Async-signal-safe and thread-safe. */
 void job_stop(struct job *job);
 
-/* Turns `keeps_children` and `spares_after` off, so that processes that outlive the command are stopped after all.
- * The command itself is not stopped. */
+/* Turns `keeps_children`, `spares_after` and `failure_wait_ms` off, so that processes that outlive the command are
+ * stopped after all. The command itself is not stopped. */
 void job_keep_nothing(struct job *job);
 
 /* Forwards a signal to the command, but not to its descendants. Does nothing once the command has ended.

@@ -214,7 +214,7 @@ static void background_processes_end_with_the_job(void **state)
     assert_int_equal(result.left_behind, 0);
 }
 
-static void background_work_is_awaited_but_not_a_daemon_or_after_a_failure(void **state)
+static void background_work_is_awaited_but_not_a_daemon(void **state)
 {
     (void)state;
     struct scene scene = {.options = {.waits_after = {[3] = true}, .wait_ms = FOREVER_MS}};
@@ -229,6 +229,43 @@ static void background_work_is_awaited_but_not_a_daemon_or_after_a_failure(void 
     scene_start(&scene, "sleep 1000 & exit 0");
     assert_int_equal(scene_finish(&scene).end, JOB_EXITED);
     scene_wait_empty(&scene);
+}
+
+static void background_work_may_finish_after_a_failure(void **state)
+{
+    (void)state;
+    struct scene scene = {.options = {.failure_wait_ms = FOREVER_MS}};
+    scene_start(&scene, "sleep 1000 & (sleep 1.5; echo 7 >&9) & kill -9 $$");
+    struct job_result result = scene_finish(&scene);
+    assert_int_equal(scene_read_number(&scene), 7);
+    assert_int_equal(result.end, JOB_SIGNALLED);
+    assert_int_equal(result.left_behind, 1);
+    scene_wait_empty(&scene);
+}
+
+static void the_wait_after_a_failure_never_changes_the_result(void **state)
+{
+    (void)state;
+    enum { BY_LIMIT, BY_MAX_RUNTIME, BY_STOP, BY_SIGNAL, BY_DEADLINE, CAUSES };
+    for (int cause = 0; cause < CAUSES; cause++) {
+        struct scene scene = {.options = {.failure_wait_ms = cause == BY_LIMIT ? 1200 : FOREVER_MS,
+                                          .max_runtime_ms = cause == BY_MAX_RUNTIME ? NOISE_MS : 0}};
+        scene_start(&scene,
+                    "(while kill -0 $$ 2>&-; do sleep 0.01; done; echo 1 >&9; exec tail -f /dev/null) & exit 3");
+        assert_int_equal(scene_read_number(&scene), 1);
+        if (cause == BY_STOP) {
+            job_stop(scene.job);
+        } else if (cause == BY_SIGNAL) {
+            job_keep_nothing(scene.job);
+        } else if (cause == BY_DEADLINE) {
+            scene_set_left(&scene, 1500);
+        }
+        struct job_result result = scene_finish(&scene);
+        assert_int_equal(result.end, JOB_EXITED);
+        assert_int_equal(result.exit_code, 3);
+        assert_false(result.is_unfinished);
+        scene_wait_empty(&scene);
+    }
 }
 
 static void a_daemon_is_spared_and_the_rest_is_stopped(void **state)
@@ -324,7 +361,9 @@ int main(void)
         cmocka_unit_test(a_second_stop_kills),
         cmocka_unit_test(a_signal_reaches_the_command_alone),
         cmocka_unit_test(background_processes_end_with_the_job),
-        cmocka_unit_test(background_work_is_awaited_but_not_a_daemon_or_after_a_failure),
+        cmocka_unit_test(background_work_is_awaited_but_not_a_daemon),
+        cmocka_unit_test(background_work_may_finish_after_a_failure),
+        cmocka_unit_test(the_wait_after_a_failure_never_changes_the_result),
         cmocka_unit_test(a_daemon_is_spared_and_the_rest_is_stopped),
         cmocka_unit_test(background_work_that_is_cut_short_is_unfinished),
         cmocka_unit_test(a_storm_of_forks_ends),
