@@ -34,6 +34,9 @@ class Job:
     survivors: tuple[str, ...] = ()
     promises: tuple[Promise, ...] = ()
     shell: str = "/bin/sh"
+    needs_root: bool = False
+    is_prefixed: bool = False  # the wrapper is put in front of the line's program, with no shell in between
+    moves_clock: bool = False  # it calls an-hour-passes, which only `baton run` notices
 
 
 def without_survivors(outcome: Outcome) -> Outcome:
@@ -59,7 +62,7 @@ WAITS_FOR_OUTPUT = tuple(dataclasses.replace(promise, change=with_late_output) i
 STOPS_WORK_AFTER_FAILURE = (
     Promise(RUN, RUN_PAGE, "After a failure, it stops them", without_survivors),
     RUN_SAYS_SO,
-    Promise(GUARD, GUARD_PAGE, "or whatever a failed command leaves", without_survivors),
+    Promise(GUARD, GUARD_PAGE, "whatever a failed command leaves", without_survivors),
 )
 STOPS_SLEEP = (
     Promise(RUN, RUN_PAGE, "A leftover `sleep` is stopped", without_survivors),
@@ -76,6 +79,7 @@ PROGRAMS = {
     "dump": "seq -f 'INSERT INTO orders VALUES (%g);' 2000",
     # Background work. It can't end before the run has, unless the run is known to wait for it.
     "slowly": 'flock -s "$HOME.gate" sleep 0.3; exec "$@"',
+    "an-hour-passes": 'while kill -0 "$1" 2>/dev/null; do sleep 0.05; done; truncate -s 3660 "$HOME.clock"; sleep 1',
     "await": 'until [ -s "$1" ]; do sleep 0.05; done',
     "server": 'echo $$ >"$1"; exec tail -f /dev/null',
     # Like `service … start`: it returns when the daemon is up.
@@ -84,6 +88,24 @@ PROGRAMS = {
 }
 
 JOBS = (
+    # Background work after a failure. These come first, because each way waits 10 s for a server.
+    Job("fails-and-leaves-work", "server pid >/dev/null 2>&1 & await pid; rm pid; exit 3", code=3, survivors=("tail",), promises=STOPS_WORK_AFTER_FAILURE),
+    Job(
+        "is-killed-and-leaves-work",
+        "server pid >/dev/null 2>&1 & await pid; rm pid; kill -KILL $$",
+        code=137,
+        survivors=("tail",),
+        promises=(*STOPS_WORK_AFTER_FAILURE, STOPS_WORK_AFTER_SIGNAL),
+    ),
+    Job(
+        "is-killed-and-leaves-work-under-su",
+        "su -s /bin/sh -c 'tail -f /dev/null & echo $! >pid; wait' root >/dev/null 2>&1 & await pid; rm pid; kill -KILL $$",
+        code=137,
+        survivors=("sh", "tail"),  # su itself has left the home
+        promises=(*STOPS_WORK_AFTER_FAILURE, STOPS_WORK_AFTER_SIGNAL),
+        needs_root=True,
+    ),
+    Job("mails-its-failure", "{ sleep 2; echo disk full >alert; } >/dev/null 2>&1 & exit 1", code=1),
     # Pipes, redirections and files
     Job("dump-through-gzip", r"dump | gzip -n >shop-$(date -ud @0 +\%F).sql.gz"),
     Job("dump-that-fails-in-a-pipe", "(dump; echo 'connection lost' >&2; exit 1) | gzip -n >shop.sql.gz"),
@@ -123,6 +145,7 @@ JOBS = (
     Job("flock-is-taken", "exec 9>job.lock; flock 9; flock -n job.lock touch ran", code=1),
     Job("run-parts", "mkdir daily; ln -s $(command -v dump) daily/10-dump; ln -s /bin/false daily/20-fail; run-parts daily >report", code=1),
     Job("nice-and-ionice", "nice -n 19 ionice -c 3 sh -c 'nice; ionice'"),
+    Job("setsid", "setsid sh -c 'sleep 0.2; echo failed; exit 3'; exit", code=3, is_prefixed=True),
     Job("timeout-expires", "timeout 0.1 tail -f /dev/null", code=124),
     Job("xargs-in-parallel", "seq 8 | xargs -P 4 -I N sh -c 'echo N >part-N'"),
     Job("parallel-and-wait", "dump >a & first=$!; (exit 4) & second=$!; wait $first && wait $second", code=4),
@@ -149,6 +172,7 @@ JOBS = (
     Job("ends-ssh-agent", "eval $(ssh-agent -s -a $HOME/socket) >/dev/null; ssh-add -l; ssh-agent -k >/dev/null"),
     # Background work
     Job("dump-in-background", "slowly dump >shop.sql &", promises=WAITS_FOR_WORK),
+    Job("dump-takes-over-an-hour", "{ an-hour-passes $$; slowly dump; } >shop.sql &", promises=WAITS_FOR_WORK, moves_clock=True),
     Job("nohup", "nohup slowly dump >shop.sql 2>&1 &", promises=WAITS_FOR_WORK),
     Job("prints-late", "echo early; slowly echo late &", promises=WAITS_FOR_OUTPUT),
     Job("logs-through-a-process", "exec > >(slowly gzip -n >log.gz) 2>&1; echo finished", shell="/bin/bash", promises=WAITS_FOR_WORK),
@@ -157,13 +181,5 @@ JOBS = (
         "(sleep 600 & echo $! >pid; wait; kill $$) >/dev/null 2>&1 & await pid; rm pid; dump >shop.sql; kill $!",
         survivors=("sleep",),
         promises=STOPS_SLEEP,
-    ),
-    Job("fails-and-leaves-work", "server pid >/dev/null 2>&1 & await pid; rm pid; exit 3", code=3, survivors=("tail",), promises=STOPS_WORK_AFTER_FAILURE),
-    Job(
-        "is-killed-and-leaves-work",
-        "server pid >/dev/null 2>&1 & await pid; rm pid; kill -KILL $$",
-        code=137,
-        survivors=("tail",),
-        promises=(*STOPS_WORK_AFTER_FAILURE, STOPS_WORK_AFTER_SIGNAL),
     ),
 )

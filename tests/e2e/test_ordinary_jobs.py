@@ -11,12 +11,14 @@ import shutil
 import signal
 import stat
 import subprocess
+import time
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import harness
 import marks
+from client_setups import fault_library
 from fleet import Host, send
 from harness import Cluster, Failure, Node, check, wait_for
 from ordinary_jobs import AGENT, GUARD, JOBS, PROGRAMS, RUN, VARIABLES, Job, Outcome
@@ -52,7 +54,8 @@ class Trial:
             fcntl.flock(self.gate, fcntl.LOCK_EX)
 
     def crontab(self, start: str) -> str:
-        return "".join(f'{name}="{value}"\n' for name, value in self.variables.items()) + f"{start} {self.job.line}\n"
+        """Its part of a crontab that begins with VARIABLES."""
+        return assignments({name: value for name, value in self.variables.items() if name not in VARIABLES}) + f"{start} {self.job.line}\n"
 
     def portable(self, data: bytes) -> bytes:
         return data.replace(bytes(self.home), b"~")
@@ -103,6 +106,10 @@ class Trial:
         return [f"{self.name}: {'; '.join(parts) or 'it ended too early'}"]
 
 
+def assignments(variables: dict[str, str]) -> str:
+    return "".join(f'{name}="{value}"\n' for name, value in variables.items())
+
+
 def directory_of(pid: str) -> str:
     try:
         return os.readlink(f"/proc/{pid}/cwd")
@@ -126,7 +133,7 @@ def trials_of(*ways: str) -> Iterator[dict[str, list[Trial]]]:
         for name, script in {"sendmail": SENDMAIL, **{name: f"#!/bin/sh\n{body}\n" for name, body in PROGRAMS.items()}}.items():
             (root / "bin" / name).write_text(script)
             (root / "bin" / name).chmod(0o755)
-        trials = {way: [Trial(root, job, way) for job in JOBS] for way in ways}
+        trials = {way: [Trial(root, job, way) for job in JOBS if os.geteuid() == 0 or not job.needs_root] for way in ways}
         umask = os.umask(0o022)
         try:
             yield trials
@@ -139,13 +146,15 @@ def trials_of(*ways: str) -> Iterator[dict[str, list[Trial]]]:
 
 def run_as_cron_does(trial: Trial, wrapper: str = "", variables: dict[str, str] | None = None) -> None:
     """Debian's cron starts the shell in a new session, collects its output in a file, and mails that when the shell has exited.
-    `wrapper` gets the line's command as one more argument."""
+    `wrapper` gets the line's command as one more argument, or its words if the job `is_prefixed`."""
     command, *lines = (part.replace("\\%", "%") for part in UNESCAPED_PERCENT.split(trial.job.line))
     daemon = [*DEFAULT_SIGNALS, trial.home.with_name("cron"), "-c", '(exec setsid "$@" 2>&1); exit', "cron"]  # baton looks for that name
+    if wrapper:
+        command = f"{wrapper} {command if trial.job.is_prefixed else shlex.quote(command)}"
     output = Path(f"{trial.home}.out")
     with output.open("wb") as file, contextlib.suppress(subprocess.TimeoutExpired):
         trial.code = subprocess.run(
-            [*daemon, trial.job.shell, "-c", f"{wrapper} {shlex.quote(command)}" if wrapper else command],
+            [*daemon, trial.job.shell, "-c", command],
             env={**trial.variables, "LOGNAME": pwd.getpwuid(os.getuid()).pw_name, **(variables or {})},
             cwd=trial.home,
             input=("\n".join(lines).removesuffix("\n") + "\n" if lines else "").encode(),
@@ -174,11 +183,13 @@ def run_in_agent(trial: Trial, node: Node) -> None:
 
 def run_with_baton(trial: Trial, node: Node) -> None:
     variables = {"BATON_ENDPOINT": f"http://127.0.0.1:{node.http_port}", **harness.NO_CLIENT_FILE}
-    job = f"{trial.name} --cron '0 3 * * *' --timezone UTC"
+    job = f"{trial.name} --cron '0 {time.gmtime().tm_hour} * * *' --timezone UTC"
     if trial.way == RUN:
-        run_as_cron_does(trial, f"{harness.BATON} run {job} -c", variables)
+        if trial.job.moves_clock:
+            variables |= {**fault_library("clock_faults"), "CLOCK_FAULTS_FILE": f"{trial.home}.clock", "BATON_TTL": "6h"}
+        run_as_cron_does(trial, f"{harness.BATON} run {job} {'--' if trial.job.is_prefixed else '-c'}", variables)
     elif trial.way == GUARD:
-        run_as_cron_does(trial, f"{REPOSITORY}/openapi/examples/guard.sh {job} -- $SHELL -c", variables)
+        run_as_cron_does(trial, f"{REPOSITORY}/openapi/examples/guard.sh {job} -- {'' if trial.job.is_prefixed else '$SHELL -c'}", variables)
     else:
         run_in_agent(trial, node)
 
@@ -189,7 +200,7 @@ def check_side_by_side(compare: Callable[..., list[str]], *columns: list[Trial])
     check(not differences, "\n".join(["differences from cron:", *differences]))
 
 
-@marks.takes(15)
+@marks.takes(40)
 def test_ordinary_jobs_end_as_they_do_under_cron() -> None:
     def compare(reference: Trial, *others: Trial) -> list[str]:
         under_cron, differences = outcome_under_cron(reference), []
@@ -200,7 +211,7 @@ def test_ordinary_jobs_end_as_they_do_under_cron() -> None:
 
     with trials_of(CRON, RUN, GUARD, AGENT) as trials, Cluster(size=1) as cluster:
         cluster.start()
-        crontab = write_crontab("".join(trial.crontab(f"# baton: job={trial.name}\n@manual") for trial in trials[AGENT]))
+        crontab = write_crontab(assignments(VARIABLES) + "".join(trial.crontab(f"# baton: job={trial.name}\n@manual") for trial in trials[AGENT]))
         path = {"PATH": trials[AGENT][0].variables["PATH"]}  # for sendmail
         with Host("host", ["--crontab", str(crontab), "--set", "listen=off"], cluster.nodes, env=path) as host:
             host.wait_started()
@@ -216,7 +227,7 @@ def test_the_real_cron_does_what_its_model_does() -> None:
     if cron is None:
         raise marks.Skip("needs cron")
     with trials_of(CRON, REAL_CRON) as trials, open_directory() as host:
-        (host / "crontab").write_text("".join(trial.crontab("@reboot root") for trial in trials[REAL_CRON]))
+        (host / "crontab").write_text(assignments(VARIABLES) + "".join(trial.crontab("@reboot root") for trial in trials[REAL_CRON]))
         (host / "sendmail").write_text(SENDMAIL)
         command = [*DEFAULT_SIGNALS, Path(__file__).with_name("cron_host.sh"), host, "cron", os.path.realpath(cron)]
         with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, env={"PATH": os.environ["PATH"]}) as process:
