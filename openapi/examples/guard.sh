@@ -3,8 +3,9 @@
 #
 #   0 3 * * * /usr/local/bin/guard.sh nightly --cron '0 3 * * *' -- /usr/local/bin/backup
 #
-# It renews the lock while the command or its background work runs, stops them if the lock is lost, and reports the exit code.
-# Needs any sh on Linux, curl and setsid. `man guard.sh`, or README.md beside its source, has the settings and the exit codes.
+# It waits out an outage, renews the lock while the command or its background work runs, stops them if the lock is lost, and reports
+# the exit code. Needs any sh on Linux, curl and setsid.
+# `man guard.sh`, or README.md beside its source, has the settings and the exit codes.
 
 # An assignment in this script also changes the environment's variable of that name, so the command gets this copy.
 # shellcheck disable=SC3045 # only bash needs -n, for its read-only variables
@@ -13,6 +14,7 @@ set -fu
 
 USAGE=64 SKIPPED=75 LOST=76 TOO_LONG=124 NOT_GRANTED=125 NOT_FOUND=127 TERMINATED=143 # exit codes, besides the command's
 GRACE_MS=8000             # for a request under way, and for the command to end before the lock does
+OUTAGE_MS=600000          # how long an outage may delay a firing
 RELEASE_PATIENCE_MS=60000 # long enough for a restart of the cluster
 BACKGROUND_MS=3600000     # for processes that outlive a successful command
 AFTER_FAILURE_MS=10000    # for those that outlive a failed one
@@ -143,9 +145,9 @@ now_ms() {
     printf '%s' "${uptime%.*}${uptime#*.}0"
 }
 
-# ask METHOD PATH [CURL_OPTION...]: sends one request, and sets $status, $response and $sent_ms. Fails if the node didn't decide; the
-# next request then goes to the next node. The API token goes through a pipe, because every user can read a process's arguments.
-# Without --capath, curl would trust the system's CA directory as well.
+# ask METHOD PATH [CURL_OPTION...]: sends one request, and sets $status, $response, $curl_code and $sent_ms. Fails if the node didn't
+# decide; the next request then goes to the next node. The API token goes through a pipe, because every user can read a process's
+# arguments. Without --capath, curl would trust the system's CA directory as well.
 ask() {
     method=$1 url=${endpoints%% *}$2
     shift 2
@@ -155,7 +157,9 @@ ask() {
         { [ -z "$token_file" ] || sed -n '1s/^/Authorization: Bearer /p' "$token_file"; } |
             curl -q -gsS -m 3 ${is_loopback:+--noproxy '*'} ${ca_file:+--proto-default https --cacert "$ca_file" --capath /dev/null} \
                 -H @- -H 'Accept: application/json' -X "$method" -w ' %{http_code}' "$@" --url "$url" 2>&1
-    ) || response="${response% *} 000" # a response that is cut off has a status, but can't be used
+    )
+    curl_code=$?
+    [ "$curl_code" = 0 ] || response="${response% *} 000" # a response that is cut off has a status, but can't be used
     status=${response##* }
     response=${response% *}
     case $status in
@@ -176,32 +180,74 @@ ask_for() {
     done
 }
 
+# Whether waiting can cure the last failure. It can't cure a wrong URL, certificate, CA file or API token, or a missing curl.
+is_outage() {
+    case $curl_code in 1 | 2 | 3 | 51 | 60 | 77 | 126 | 127) return 1 ;; esac
+    case $response in *'"too_many_failures"'*) return 1 ;; esac
+}
+
+# ask_through_outage METHOD PATH [CURL_OPTION...]: repeats the request until a node decides, OUTAGE_MS have passed since $began_ms or a
+# signal arrives. Once every node has failed, it sets $has_waited and slows down, because all hosts are asking at the same time.
+ask_through_outage() {
+    nodes=$(printf '%s\n' "$endpoints" | wc -w) tries=0 faults_in_a_row=0
+    until ask "$@"; do
+        tries=$((tries + 1)) waited_ms=$(($(now_ms) - began_ms))
+        if is_outage; then faults_in_a_row=0; else faults_in_a_row=$((faults_in_a_row + 1)); fi
+        if [ "$waited_ms" -ge "$patience_ms" ]; then
+            [ "$waited_ms" -lt "$OUTAGE_MS" ] && [ "$faults_in_a_row" -lt "$nodes" ] || return 1
+            [ -n "$has_warned" ] || say "schedule $schedule: lock service unavailable, still trying: $(reason)"
+            has_warned=yes
+        fi
+        if [ "$tries" -ge "$nodes" ] || [ -n "$has_warned" ]; then
+            has_waited=yes
+            [ -n "$signalled" ] || sleep 2
+        fi
+        [ -z "$signalled" ] || return 1
+    done
+}
+
 # number NAME: that member of $response.
 number() {
     printf '%s' "$response" | sed -n 's/.*"'"$1"'": *\([0-9]*\).*/\1/p'
 }
 
+# string NAME: that member of $response.
+string() {
+    printf '%s' "$response" | sed -nE 's/.*"'"$1"'": *"(([^"\\]|\\.)*)".*/\1/p' | sed 's/\\\(.\)/\1/g'
+}
+
+# seconds NAME: that member of $response in whole seconds since 1970. Fails unless the member is a time in UTC.
+seconds() {
+    instant=$(string "$1" | sed -nE 's/^([0-9-]{10})T([0-9:]{8})[.0-9]*Z$/\1 \2/p')
+    [ -n "$instant" ] && TZ=UTC0 date -d "$instant" +%s
+}
+
 # Prints the node's explanation of an error, or else what curl or another server has said.
 reason() {
-    detail=$(printf '%s' "$response" | sed -nE 's/.*"detail": *"(([^"\\]|\\.)*)".*/\1/p' | sed 's/\\\(.\)/\1/g')
+    detail=$(string detail)
     [ "$status" = 000 ] || [ "$status" = 409 ] || printf 'status %s: ' "$status"
     printf %s "${detail:-$response}"
 }
 
 # ---- the lock ----
 
-# Sets $token, or exits. With the idempotency key, a retry after a lost response gets the same grant.
+# acquire ASK...: sets $token, or exits. ASK is the function that repeats the request. With the idempotency key, a retry after a lost
+# response gets the same grant.
 acquire() {
     first_sent_ms=$(now_ms)
-    ask_for "$patience_ms" POST "$path" -H "Idempotency-Key: $(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')" \
+    "$@" POST "$path" -H "Idempotency-Key: $(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')" \
         --data-urlencode "holder=$holder" -d "ttl=${ttl_ms}ms" ${occurrence:+--data-urlencode "occurrence=$occurrence"} \
         ${cron:+--data-urlencode "cron=$cron"} ${zone:+--data-urlencode "timezone=$zone"} ${window:+--data-urlencode "window=$window"}
-    skipped="schedule $schedule skipped — "
-    why=$(reason)
     token=$(number token)
+    [ "$status" != 201 ] || [ -z "$token" ] || return 0
+    [ -z "$signalled" ] || fail $TERMINATED "${skipped}a signal arrived"
+    why=$(reason)
     case $status in
-    201) [ -z "$token" ] || return 0 ;;
     409)
+        case $(string code) in # unlike a skip, these cost the firing
+        grant_ended) fail $NOT_GRANTED "${skipped}the lock ended during an outage" ;;
+        outside_window) [ -z "$has_waited" ] || fail $NOT_GRANTED "${skipped}the window closed during an outage" ;;
+        esac
         [ ! -t 2 ] || say "$skipped${why#"$skipped"}" # cron would mail this from every other host
         exit $SKIPPED
         ;;
@@ -238,6 +284,50 @@ release() {
     signalled=
     ask_for "$1" DELETE "$path?token=$token&$2"
     [ "$status" = 200 ] || [ "$status" = 409 ] || say "schedule $schedule: the result is not reported: $(reason)"
+}
+
+# abandon CODE CAUSE: gives the firing back instead of starting the command.
+abandon() {
+    release "$patience_ms" outcome=abandoned
+    fail "$1" "$skipped$2"
+}
+
+# ---- the start after an outage ----
+
+# The deadline counts from the first request, so after a wait it may have passed. Renews until a renewal has needed no long wait.
+refresh_lock() {
+    renew_at_ms=0
+    while [ "$(now_ms)" -ge "$renew_at_ms" ]; do
+        first_sent_ms=$(now_ms)
+        ask_through_outage POST "$path/renew" -d "token=$token"
+        [ -z "$signalled" ] || abandon $TERMINATED 'a signal arrived'
+        if [ "$status" != 200 ] || [ -z "$(number remaining_ms)" ]; then
+            abandon $NOT_GRANTED "the lock can't be renewed after an outage: $(reason)"
+        fi
+        set_deadlines
+    done
+}
+
+# Prints how many seconds ago the firing in $response was due, by the cluster's clock. Fails for a trigger, and for a firing that the
+# user has named.
+lateness() {
+    [ "${occurrence:-@firing}" = @firing ] && planned_s=$(seconds occurrence) && expires_s=$(seconds expires_at) &&
+        printf %s $((expires_s - ($(number remaining_ms) + 999) / 1000 - planned_s))
+}
+
+# A wait can end with the next firing, which the cluster grants up to a minute early. It can also end with a grant from before the
+# outage, whose window has closed since.
+await_start() {
+    ask_through_outage GET "/schedules/$schedule/timetable"
+    window_ms=$(number window_ms)
+    refresh_lock
+    while late_s=$(lateness) && [ "$late_s" -lt 0 ]; do
+        sleep 1
+        refresh_lock
+    done
+    if [ -n "$late_s" ] && [ -n "$window_ms" ] && [ "$late_s" -gt $((window_ms / 1000)) ]; then
+        abandon $NOT_GRANTED 'the window closed during an outage'
+    fi
 }
 
 # ---- the command ----
@@ -378,7 +468,7 @@ stop_after_failure() {
 
 usage='usage: guard.sh JOB --cron EXPRESSION [--timezone ZONE] [--window DURATION] -- COMMAND...'
 [ $# -ge 3 ] || fail $USAGE "$usage"
-schedule=$1 cron='' zone='' window='' signalled=''
+schedule=$1 cron='' zone='' window='' signalled='' has_waited='' has_warned=''
 shift
 while [ $# -ge 2 ] && [ "$1" != -- ]; do
     case $1 in
@@ -395,7 +485,7 @@ shift
 case $schedule in
 '' | [!A-Za-z0-9]* | *[!A-Za-z0-9._:@~-]*) fail $USAGE "guard.sh: the job's name comes first, and has only letters, digits and . _ : @ ~ -" ;;
 esac
-path=/locks/$schedule
+path=/locks/$schedule skipped="schedule $schedule skipped — "
 
 occurrence=${BATON_OCCURRENCE:-}
 [ -n "$cron$occurrence" ] ||
@@ -420,11 +510,18 @@ endpoints=$(split_urls "${BATON_ENDPOINT:-}") ca_file=${BATON_CA_FILE:-} token_f
 read_client_file
 endpoints=${endpoints:-http://127.0.0.1:7420}
 holder=${holder:-$(uname -n)}
-[ -z "$token_file" ] || [ -r "$token_file" ] || fail $NOT_GRANTED "schedule $schedule skipped — can't read the API token in $token_file"
+if [ -n "$token_file" ] && { [ ! -r "$token_file" ] || [ -d "$token_file" ]; }; then
+    fail $NOT_GRANTED "guard.sh: can't read the API token in $token_file"
+fi
 
-acquire
-set_deadlines
-trap signalled=yes HUP INT TERM # before the start, so that no signal leaves the command unguarded
+trap signalled=yes HUP INT TERM # before the grant, so that no signal leaves the lock held or the command unguarded
+began_ms=$(now_ms)
+case $cron in
+'' | *@[Mm][Aa][Nn][Uu][Aa][Ll]*) acquire ask_for "$patience_ms" ;; # no firing is planned
+*) acquire ask_through_outage ;;
+esac
+if [ -n "$has_waited" ]; then await_start; else set_deadlines; fi
+[ -z "$signalled" ] || abandon $TERMINATED 'a signal arrived'
 
 # Only a command that never started leaves its firing to another host. A script can also exit with 127 halfway through.
 if ! can_start "$1"; then

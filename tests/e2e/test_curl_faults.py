@@ -59,6 +59,12 @@ class Firing:
         self.start(ports)
         self.finish()
 
+    def run_into_outage(self, ports: Sequence[int]) -> None:
+        """Returns when each host is done, or is guard.sh and waits for the repair."""
+        self.start(ports)
+        self.let_jobs_end()
+        wait_for(lambda: all(host.process.poll() is not None or "still trying" in host.mail.read_text() for host in self.hosts), "all hosts have asked")
+
     def mail(self, job: Job) -> str:
         """What the hosts have printed for that job."""
         return "".join(host.mail.read_text() for host in self.hosts if host.job is job)
@@ -172,21 +178,24 @@ def all_disks_stall(cluster: Cluster, firing: Firing) -> None:
     with contextlib.ExitStack() as disks:
         for node in cluster.nodes:
             disks.enter_context(hanging_disk(node))
-        firing.run(ports_of(cluster.nodes))
+        firing.run_into_outage(ports_of(cluster.nodes))
+    firing.finish()
 
 
 def only_node_asked_is_down(cluster: Cluster, firing: Firing) -> None:
     down = cluster.followers()[0]
     down.kill()
-    firing.run(ports_of([down, down]))
+    firing.run_into_outage(ports_of([down, down]))
     start(down)
+    firing.finish()
 
 
 def one_node_asked_is_down(cluster: Cluster, firing: Firing) -> None:
     down, healthy = cluster.followers()
     down.kill()
-    firing.run(ports_of([down, healthy]))
+    firing.run_into_outage(ports_of([down, healthy]))
     start(down)
+    firing.finish()
 
 
 def node_restarts_as_the_job_ends(cluster: Cluster, firing: Firing) -> None:
@@ -205,19 +214,19 @@ def impostor_responds(status: int, cluster: Cluster, firing: Firing) -> None:
         firing.run([port, port])
 
 
-Events = dict[str, tuple[Callable[[Cluster, Firing], None], int]]  # each event, and how often each job runs in it
+Events = dict[str, tuple[Callable[[Cluster, Firing], None], int, int]]  # each event, and how often guard.sh and the script run their jobs in it
 EVENTS: Events = {
-    "the leader is killed": (leader_is_killed, 1),
-    "the leader is frozen": (leader_is_frozen, 1),
-    "the election is slow": (election_is_slow, 1),
-    "all nodes restart": (all_nodes_restart, 1),
-    "the leader's disk hangs": (leaders_disk_hangs, 1),
-    "all disks stall for longer than the commit timeout": (all_disks_stall, 0),
-    "the node that all hosts ask is down": (only_node_asked_is_down, 0),
-    "the node that one host asks is down": (one_node_asked_is_down, 1),
-    "the node restarts as the job ends": (node_restarts_as_the_job_ends, 1),
-    "a proxy redirects": (functools.partial(impostor_responds, 301), 0),
-    "another server responds with 200": (functools.partial(impostor_responds, 200), 0),
+    "the leader is killed": (leader_is_killed, 1, 1),
+    "the leader is frozen": (leader_is_frozen, 1, 1),
+    "the election is slow": (election_is_slow, 1, 1),
+    "all nodes restart": (all_nodes_restart, 1, 1),
+    "the leader's disk hangs": (leaders_disk_hangs, 1, 1),
+    "all disks stall for longer than the commit timeout": (all_disks_stall, 1, 0),
+    "the node that all hosts ask is down": (only_node_asked_is_down, 1, 0),
+    "the node that one host asks is down": (one_node_asked_is_down, 1, 1),
+    "the node restarts as the job ends": (node_restarts_as_the_job_ends, 1, 1),
+    "a proxy redirects": (functools.partial(impostor_responds, 301), 0, 0),
+    "another server responds with 200": (functools.partial(impostor_responds, 200), 0, 0),
 }
 
 
@@ -241,10 +250,10 @@ def check_record(node: Node, event: str, firing: Firing) -> None:
 
 def check_events(cluster: Cluster, events: Events) -> None:
     firings = {}
-    for event, (happen, wanted_runs) in events.items():
+    for event, (happen, guard_runs, script_runs) in events.items():
         firing = firings[event] = Firing()
         happen(cluster, firing)
-        for name, job in (("guard.sh", firing.guard), ("the short script", firing.script)):
+        for name, job, wanted_runs in (("guard.sh", firing.guard, guard_runs), ("the short script", firing.script, script_runs)):
             equal(len(job.runs()), wanted_runs, f"{event}: the runs of {name}, whose hosts printed {firing.mail(job)!r}")
             check(job.runs() or firing.mail(job).strip(), f"{event}: no host of {name} ran the job or printed an error")
         cluster.wait_ready()
@@ -270,4 +279,4 @@ def test_a_snapshot_of_the_leaders_machine_does_not_cost_the_firing() -> None:
         cluster = stack.enter_context(Cluster(flags=COMMIT_TIMEOUT, directories=directories))
         for node in cluster.nodes:
             node.log_path = os.path.join(cluster.home, f"{node.name}.log")  # not on the disk that freezes
-        check_events(cluster.start(), {"the leader's file system is frozen": (leaders_file_system_is_frozen, 1)})
+        check_events(cluster.start(), {"the leader's file system is frozen": (leaders_file_system_is_frozen, 1, 1)})

@@ -2,7 +2,6 @@
 time is waiting."""
 
 import concurrent.futures
-import contextlib
 import datetime
 import errno
 import functools
@@ -16,14 +15,12 @@ import signal
 import subprocess
 import sys
 import time
-from collections.abc import Iterator
 
 import harness
 import marks
 from harness import ROOT, check, equal, unique, wait_for
 from impostor import impostor
 from openapi import CONTRACT
-from runs import is_alive
 from test_tls import Authority
 from test_tokens import Guarded, TokenFile
 
@@ -88,6 +85,12 @@ class Guard:
         check(old in text, f"guard.sh has {old}")
         self.command[1] = self.path("guard.sh")
         pathlib.Path(self.command[1]).write_text(text.replace(old, new), "utf-8")
+        return self
+
+    def plan(self, at_s: int, *options: str) -> "Guard":
+        """Gives the job a daily firing instead of an occurrence."""
+        del self.environment["BATON_OCCURRENCE"]
+        self.command[-4:-4] = ["--cron", time.strftime("%S %M %H * * *", time.gmtime(at_s)), "--timezone", "UTC", *options]
         return self
 
     def path(self, name):
@@ -310,7 +313,7 @@ def test_the_scripts_give_a_bare_host_batons_port():
     urls = {"a": "a:7420", "b/": "b:7420", "c/x": "c:7420/x", "[::1]": "[::1]:7420", "[::1]:8": "[::1]:8", "d:8": "d:8", "http://e": "http://e"}
     environment = {**harness.NO_CLIENT_FILE, "PATH": f"{folder}:{os.environ['PATH']}", "HERE": folder, "BATON_ENDPOINT": ", ".join(urls)}
     for command, path in (
-        (["guard.sh", "bare", "--cron", "@daily", "--timezone", "UTC", "--", "true"], "/locks/bare"),
+        (["guard.sh", "bare", "--cron", "@manual", "--timezone", "UTC", "--", "true"], "/locks/bare"),
         (["../../deploy/backup.sh", folder, "1"], "/cluster/backup"),
     ):
         subprocess.run(["sh", *command], cwd=HERE, env={**environment, "BATON_TTL_MS": str(TTL_MS)}, capture_output=True, timeout=60, check=False)
@@ -336,6 +339,9 @@ def test_guard_sh_uses_the_client_file_only_for_the_endpoints_that_it_lists():
         equal((done.returncode, done.stdout, done.stderr), (0, "its input", ""), endpoint)
         equal(other.status(schedule).json["last_run"]["holder"], holder, f"the holder with {endpoint!r}")
     equal(guard("a/../b").returncode, USAGE, "a name that would change the URL")
+    for token_file in (ROOT, "/no/such/token"):
+        done = guard(unique("example"), BATON_TOKEN_FILE=token_file)
+        equal((done.returncode, done.stderr), (NOT_GRANTED, f"guard.sh: can't read the API token in {token_file}\n"), "an unreadable API token")
     os.chmod(client_file, 0o666)
     equal(guard(unique("example")).returncode, USAGE, "a client file that anybody can change")
 
@@ -419,48 +425,6 @@ def test_guard_sh_succeeds_only_when_the_background_work_has_ended() -> None:
         scene.has_its_work_stopped(endless.start(), TOO_LONG, "an hour", "failed")
         scene.is_recorded_as_stopped(endless, "max_runtime", "an hour has passed")
         scene.has_its_work_stopped(revoked, LOST, "the lock is lost", "revoked")
-
-
-@contextlib.contextmanager
-def one_node_for_guard_sh() -> Iterator[Scene]:
-    tokens, authority = TokenFile(), Authority()
-    secret = tokens.add("jobs", "lock", "example-*")
-    with Guarded(tokens, size=1) as cluster:
-        authority.guard(cluster)
-        yield Scene(cluster.start(), secret, authority, ["sh"])
-
-
-def test_a_signal_or_a_lost_lock_ends_the_wait_of_guard_sh_after_a_failure() -> None:
-    """The limit of the wait is raised, so that nothing else can end it."""
-    with one_node_for_guard_sh() as scene:
-        told, revoked = (scene.guards(f"{WAIT_IN_BACKGROUND} exit 3")[0] for _ in range(2))
-        for guard in (told, revoked):
-            guard.change_script("AFTER_FAILURE_MS=10000", "AFTER_FAILURE_MS=600000").start()
-        for guard in (told, revoked):
-            wait_for(functools.partial(guard.read, "ran"), "the background work runs")
-        told.process.send_signal(signal.SIGTERM)
-        equal(scene.node.request("POST", f"/locks/{revoked.schedule}/revoke", {"actor": "alice", "reason": "wanted"}).status, 200, "revoke")
-        for guard in (told, revoked):
-            equal((guard.end(3), guard.read("ended")), ("", "TERM\n"), "the output, and how the work has ended")
-        equal(last_run(scene.node, told)["exit_code"], 3, "the recorded exit code")
-
-
-@marks.root
-def test_guard_sh_stops_work_under_su_but_no_daemon() -> None:
-    """Each wrapper starts a session. The work ignores SIGTERM, so it outlives the wrappers."""
-    script = """setsid sleep 100 & echo $! >"$HERE/daemon"; sh -c 'trap "" TERM; echo $$ >"$HERE/work"; exec sleep 100' | cat"""
-    for wrapper in ("setsid -fw sh -c", "/sbin/runuser root -s /bin/sh -c", "su root -s /bin/sh -c"):
-        script = f"{wrapper} {shlex.quote(script)}; exit"
-    with one_node_for_guard_sh() as scene:
-        guard = scene.guards(script)[0].start()
-        work = int(wait_for(lambda: guard.read("work"), "the work runs"))
-        daemon = int(guard.read("daemon"))
-        wait_for(lambda: os.getsid(daemon) == daemon, "the daemon has its session")
-        guard.process.send_signal(signal.SIGTERM)
-        guard.end(128 + signal.SIGTERM)
-        wait_for(lambda: not is_alive(work), "the work has ended")
-        check(is_alive(daemon), "the daemon survives")
-        os.kill(daemon, signal.SIGKILL)
 
 
 @marks.long

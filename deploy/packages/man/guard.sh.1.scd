@@ -13,6 +13,8 @@ guard.sh - run a cron job on one host only, with sh and curl
 guard.sh asks *batond*(8) for the lock of _JOB_, and runs _COMMAND_ only if this host gets it. It renews the lock while the command or its
 background work runs, stops them if the lock is lost, and reports the exit code. It needs *curl*(1) and *setsid*(1).
 
+If the cluster is unavailable at a planned firing, guard.sh keeps asking for up to 10 minutes, so the job can start late.
+
 # OPTIONS
 
 *--cron* _EXPRESSION_
@@ -60,7 +62,7 @@ If the command has run to its end, guard.sh exits with its code. Otherwise:
 	the command was not found
 
 *143*
-	a signal stopped the job
+	a signal stopped the job, or the wait for the cluster
 
 # SEE ALSO
 
