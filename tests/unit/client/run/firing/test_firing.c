@@ -276,6 +276,30 @@ static void test_a_standby_honours_retry_after(void **state)
     assert_int_equal(on(&firing, 30000, FIRING_NOTHING).state, FIRING_ASKING);
 }
 
+static void test_only_an_outage_is_awaited_without_a_standby(void **state)
+{
+    (void)state;
+    static const struct {
+        struct baton_result result;
+        enum firing_state wanted;
+    } rows[] = {
+        {{.status = BATON_UNAVAILABLE, .http_status = 503}, FIRING_WAITING},
+        {{.status = BATON_UNAVAILABLE, .endpoint_error = "unknown_host"}, FIRING_WAITING},
+        {{.status = BATON_UNAVAILABLE, .http_status = 404, .endpoint_error = "not_baton"}, FIRING_WAITING},
+        {{.status = BATON_UNAVAILABLE, .http_status = 501, .endpoint_error = "not_baton"}, FIRING_DONE},
+        {{.status = BATON_UNAVAILABLE, .endpoint_error = "certificate"}, FIRING_DONE},
+        {{.status = BATON_UNAVAILABLE, .endpoint_error = "wrong_scheme"}, FIRING_DONE},
+        {{.status = BATON_UNAVAILABLE, .http_status = 503, .facts = RESULT_AWAITS_UPGRADE}, FIRING_DONE},
+    };
+    for (size_t i = 0; i < _Countof(rows); i++) {
+        struct firing firing = firing_with((struct firing_rules){.has_timetable = true}, WINDOW_MS);
+        firing.outage_end_ms = PLANNED_MS + WINDOW_MS;
+        (void)on(&firing, 0, FIRING_NOTHING);
+        struct step next = decide(&firing, 0, (struct firing_response){FIRING_REFUSED, .result = &rows[i].result});
+        assert_int_equal(next.state, rows[i].wanted);
+    }
+}
+
 static void test_a_grant_that_nobody_confirms_does_not_cost_the_next_firing(void **state)
 {
     (void)state;
@@ -587,6 +611,7 @@ int main(void)
         cmocka_unit_test(test_a_check_is_repeated_within_a_short_wait_for_a_parent),
         cmocka_unit_test(test_the_last_attempt_is_awaited_once_for_each_holder),
         cmocka_unit_test(test_a_standby_honours_retry_after),
+        cmocka_unit_test(test_only_an_outage_is_awaited_without_a_standby),
         cmocka_unit_test(test_a_grant_that_nobody_confirms_does_not_cost_the_next_firing),
         cmocka_unit_test(test_a_grant_runs_only_while_it_is_wanted),
         cmocka_unit_test(test_the_result_of_a_withdrawn_step_is_ignored),
