@@ -344,11 +344,16 @@ become_command() {
     set +fu # bash may export its options
     eval "$restore_environment
         export BATON_TOKEN=$token"
+    # Behind our setsid, the command's own would fork and lose the exit code. One with options may fork anyway, and so needs ours.
+    case ${1##*/}:$2 in
+    setsid:[!-]* | setsid:--) ;;
+    *) set -- setsid "$@" ;;
+    esac
     # After `&`, sh ignores SIGINT and SIGQUIT, and a script could not even trap them. Only GNU's env can undo that.
     if env --default-signal=INT true 2>/dev/null; then
-        exec env --default-signal=INT,QUIT setsid "$@"
+        exec env --default-signal=INT,QUIT "$@"
     fi
-    exec setsid "$@"
+    exec "$@"
 }
 
 # processes PID_PATTERN SESSIONS [PARENT]: prints the /proc/PID/stat of each match. SESSIONS is a regular expression. Zombies don't
