@@ -125,7 +125,8 @@ static struct verdict judge(const struct run *run, const struct job_result *resu
 
 #define NO_SHELL_ADVICE ". Without a shell, give the program and its arguments: -- PROGRAM…, or the agent's `command`"
 #define LONG_WAIT_ADVICE                                                                                               \
-    "it still ran an hour after the command. Set max_runtime to wait longer, or children to stop or keep"
+    "it outlasted the default wait, of an hour or until just before the next firing. Set max_runtime to wait longer, " \
+    "or children to stop or keep"
 
 /* exec reports a missing interpreter as if the program itself were missing. */
 static const char *advice_for_missing(const struct run *run, const char *command)

@@ -34,8 +34,8 @@ static const char about[] =
     "The lock is renewed while COMMAND runs, and released when it ends. If the lock is lost or revoked, or this "
     "process\n"
     "dies, COMMAND and its descendants get the stop signal and then SIGKILL, before another host gets the lock.\n"
-    "If COMMAND succeeds, the run waits for its background processes. If it fails, they are stopped. Daemons are left\n"
-    "running, except after a failure that may be tried again.\n"
+    "If COMMAND succeeds, the run waits for its background processes. If it fails, they are stopped after 10 s.\n"
+    "Daemons are left running, except after a failure that may be tried again.\n"
     "\n"
     "BATON_SCHEDULE, BATON_HOLDER, BATON_TOKEN, BATON_OCCURRENCE, BATON_PLANNED_AT, BATON_DEADLINE and\n"
     "BATON_ATTEMPT are set in COMMAND's environment. Signals to this process are forwarded.";
