@@ -15,6 +15,7 @@ enum {
     AHEAD_MINUTES = 60,           /* the node's clock may be behind the controller's */
     LATE_MINUTES = 366 * 24 * 60, /* a Job may be suspended, or start long after a missed firing */
     NAME_BYTES = 63,              /* the longest Job name, which must fit into a label value */
+    REPEATED_S = 2 * 3600,        /* the most that clocks go back by */
     WHY_BYTES = 400,
 };
 
@@ -51,13 +52,14 @@ static bool fires_once(const struct timetable *timetable, int64_t at_s)
             return false;
         }
     }
-    return timetable_fires_at(timetable, at_s) && timetable_has_fixed_times(timetable, at_s);
+    return timetable->every_s == 0 && timetable_fires_at(timetable, at_s);
 }
 
 /* Returns the firing of a Job that is planned for `planned_s`. When the clocks go back, Kubernetes creates two Jobs for
  * one local time. `naming_open` reports an invalid timetable or zone later. */
-static int64_t firing_of(const struct spec *spec, int64_t planned_s)
+static int64_t firing_of(struct run_options *options, int64_t planned_s)
 {
+    struct spec *spec = &options->spec;
     struct baton_timetable declaration = {.cron = spec->cron, .timezone = spec->timezone};
     char default_zone[ZONE_NAME_BYTES];
     char why[WHY_BYTES];
@@ -71,7 +73,16 @@ static int64_t firing_of(const struct spec *spec, int64_t planned_s)
         return planned_s;
     }
     int64_t first_s = zone_instant(&zone, planned_s + zone_offset(&zone, planned_s));
-    return fires_once(&timetable, first_s) ? first_s : planned_s;
+    if (!fires_once(&timetable, first_s)) {
+        return planned_s;
+    }
+    /* `0 0-23 * * *` fires in both hours unless it is marked, and the service would record the second as missed. */
+    bool goes_back = zone_offset(&zone, first_s + REPEATED_S) < zone_offset(&zone, first_s);
+    if (goes_back && !timetable_has_fixed_times(&timetable, first_s) &&
+        timetable_mark_dst(&timetable, spec->cron, first_s, first_s + REPEATED_S, options->kubernetes_cron)) {
+        spec->cron = options->kubernetes_cron;
+    }
+    return first_s;
 }
 
 /* Drops all options about firings. A manual Job has the same command line as the scheduled ones, but must run without
@@ -102,7 +113,7 @@ bool kubernetes_job_apply(struct run_options *options)
     }
     int64_t planned_s = 0;
     if (planned_time(name, &planned_s)) {
-        clock_format_s(firing_of(&options->spec, planned_s), options->kubernetes_firing);
+        clock_format_s(firing_of(options, planned_s), options->kubernetes_firing);
         options->occurrence = options->kubernetes_firing;
     } else {
         take_plain_lock(options);

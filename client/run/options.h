@@ -10,6 +10,7 @@
 #include "base/clock.h"
 #include "base/words.h"
 #include "run/spec/command_line.h"
+#include "shared/time/timetable.h"
 
 enum {
     /* The usual default TTL of a firing without an estimate. ttl.c has the exceptions. */
@@ -31,7 +32,8 @@ struct run_options {
     bool standby;           /* implied by --attempts */
     bool keeps_timetable;
     const char *kubernetes_job;
-    char kubernetes_firing[CLOCK_TEXT_BYTES]; /* `occurrence` may point here */
+    char kubernetes_firing[CLOCK_TEXT_BYTES];   /* `occurrence` may point here */
+    char kubernetes_cron[TIMETABLE_TEXT_BYTES]; /* likewise `spec.cron` */
     /* Options about the command. */
     uint64_t input_fd;
     struct words kept_fd_words; /* --keep-fd as given; `run_options_settle` reads the list, and the caller frees it */

@@ -57,7 +57,9 @@ def test_a_repeated_hour_has_the_firings_that_cron_would_make():
         (["--cron", "0 2 * * *"], first),  # the pod's own zone
         (["--cron", "*/30 12 * * *; 0 2 * * *", *berlin], first),
         (["--cron", "*/30 0-6 * * *; 0 2 * * *", *berlin], first + 60),
-        (["--cron", "0 0-23 * * *", *berlin], first + 60),
+        (["--cron", "0 0-23 * * *", *berlin], first),
+        (["--cron", "0 * * * *", *berlin], first + 60),
+        (["--cron", "@every 1h"], first + 60),
         ([], first + 60),
     ]
     for options, firing in rows:
