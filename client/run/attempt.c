@@ -130,8 +130,9 @@ void attempt_rely_on(struct attempt *attempt, const json_t *lock, uint64_t sent_
  * no command left to end, so it stops them. */
 static void await_work(struct attempt *attempt, const char *work, bool is_new)
 {
-    const struct run *run = attempt->run;
+    struct run *run = attempt->run;
     if (is_new) {
+        job_limit_wait(attempt->job, work_limit_until_ms(run) * NS_PER_MS);
         command_complain("schedule %s: %s has exited; waiting for its background work (%s)", run->options.schedule,
                          run->options.spec.command[0], work);
     }
@@ -200,7 +201,6 @@ static struct job_result execute(struct attempt *attempt)
         .kill_after_ms = run->grant.stop_times.kill_after_ms,
         .keeps_children = spec->children == CHILDREN_KEEP,
         .wait_ms = WORK_LIMIT_MS,
-        .wait_until_ns = attempt->work_until_ms * NS_PER_MS,
         .failure_wait_ms = spec->children == CHILDREN_STOP ? 0 : FAILURE_WAIT_MS,
         .note_group = needs_own_group(run) ? record_note_group : nullptr,
         .output_fds = run->relay.shared != nullptr ? run->relay.fds : nullptr,
@@ -418,8 +418,7 @@ static enum firing_event end_turn(struct attempt *attempt, enum reboot_end reboo
 static enum firing_event supervise(struct attempt *attempt)
 {
     struct run *run = attempt->run;
-    attempt->work_until_ms = work_limit_until_ms(run);
-    if (is_called_off(run, false) || (run->grant.delay_ms > 0 && !rest(attempt, run->grant.delay_ms, false))) {
+    if (run->grant.delay_ms > 0 && !rest(attempt, run->grant.delay_ms, false)) {
         run_abandon(run, nullptr);
         return FIRING_HANDED_BACK;
     }

@@ -20,7 +20,6 @@ struct attempt {
     _Atomic unsigned told; /* the lock's unhandled events; bit N stands for `enum baton_event` N */
     struct record record;
     struct growth growth;
-    uint64_t work_until_ms;   /* see `work_limit_until_ms` */
     uint64_t stopped_ms;      /* when the command was first asked to stop; 0: never */
     struct job_result result; /* the command's result; its `end` changes if a later step is stopped */
     uint64_t until_ms;        /* the deadline of the current step after the command */

@@ -15,7 +15,7 @@
 
 enum {
     GET_TIMEOUT_MS = 3000,
-    GET_WITH_GRANT_MS = 1500, /* the timeout while a grant is unconfirmed, which leaves time to confirm it */
+    GET_WITH_GRANT_MS = 1500, /* the timeout under a grant, which leaves time to confirm or keep it */
     SPREAD_WITHIN_MS = 2000,  /* only a start this close to the planned instant gets a random delay */
 };
 
@@ -30,7 +30,7 @@ static enum baton_status get(struct run *run, const char *collection, const char
     (void)snprintf(path, sizeof path, "/%s/%s%s", collection, schedule, rest);
     struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
     call.timeout_ms = run->common.timeout_ms != 0 ? run->common.timeout_ms : GET_TIMEOUT_MS;
-    if (run->firing.state == FIRING_STARTING) {
+    if (run->firing.state == FIRING_STARTING || run->firing.state == FIRING_RUNNING) {
         call.timeout_ms = GET_WITH_GRANT_MS;
     }
     control_cancel_calls(&run->control, run->client, 0);

@@ -11,7 +11,7 @@
 constexpr uint64_t WORK_LIMIT_MS = CLOCK_HOUR_MS; /* counts from the command's exit */
 
 /* Returns the time, on CLOCK_BOOTTIME, until which background work under `run->grant` may outlast WORK_LIMIT_MS, or 0
- * if it may not. May ask the service for the job's timetable, and a stop signal can arrive during that request. */
+ * if it may not. May ask the service about the job, and a stop signal can arrive meanwhile. */
 uint64_t work_limit_until_ms(struct run *run);
 
 #endif

@@ -151,11 +151,14 @@ def test_background_work_outlasts_the_hour_only_if_no_run_needs_the_lock_before_
         "attempts": [*own, "--attempts", "2", "--retry-delay", "1h"],
         "rolling": [*own, "--each-host"],
         "group": [*own, "--group", unique("group")],
+        "policys-group": own,
         "list": ["--cron", f"{nightly}; 30 {(hour + 1) % 24} * * *", "--timezone", "UTC"],
     }
     awaited = {"own": own, "clusters": ["--occurrence", "@firing"], "endless": own}
     names = {case: unique(case) for case in [*stopped, *awaited, "agents", "agents-group"]}
     baton("schedule", "set", names["clusters"], *own, env=service())
+    baton("group", "set", names["policys-group"], "--slots", "1", env=service())
+    baton("schedule", "set", names["policys-group"], "--group", names["policys-group"], env=service())
     with open_directory() as home:
         clock = {**fault_library("clock_faults"), "CLOCK_FAULTS_FILE": str(home / "clock")}
         (home / "clock").touch()
@@ -172,6 +175,7 @@ def test_background_work_outlasts_the_hour_only_if_no_run_needs_the_lock_before_
             for name in (names["agents"], names["agents-group"]):
                 wait_for(lambda name=name: shared_cluster().nodes[0].request("POST", f"/schedules/{name}/trigger", {}).status < 300, "the trigger")
             wait_for(lambda: all((home / f"{case}.alone").exists() for case in names), "all commands have exited", 60)
+            wait_for(lambda: all("waiting for its background work" in run.err for run in runs.values()), "all runs know their limits")
             os.truncate(home / "clock", 2 * 3600)
             for case in stopped:
                 wait_for(lambda run=runs[case]: "was stopped" in run.err, f"the work is stopped: {case}")
@@ -185,6 +189,12 @@ def test_background_work_outlasts_the_hour_only_if_no_run_needs_the_lock_before_
         equal(runs["endless"].process.poll(), None, "the endless work's exit code")
         os.truncate(home / "clock", (hour + 24) * 3600 - 120 - int(time.time()))
         equal(runs["endless"].process.wait(30), 124, "two minutes before the next firing")
+
+
+def test_the_wait_after_a_failure_counts_towards_the_max_runtime_of_all_retries() -> None:
+    options = ["--ttl", "1m", "--max-runtime", "3s", "--retry", "1"]
+    run = Run(shared_cluster().nodes[0], unique("retry"), "sh", "-c", "echo tried; tail -f /dev/null & exit 3", options=options)
+    equal((run.wait(), run.out), (3, "tried\n"), run.err)
 
 
 def test_a_daemon_lives_on_unless_another_try_can_follow() -> None:

@@ -41,7 +41,6 @@ struct guard {
     bool inner_died;
     uint64_t alarmed_ns; /* outer guard: when it noticed a stop request or the caller's death; 0: not yet */
     uint64_t stopped_ns; /* inner guard: when it sent the stop signal; 0: not yet */
-    uint64_t grace_ns;   /* inner guard: until when a failed command's background work postpones the stop */
     struct guard_ending ending;
 };
 
@@ -293,7 +292,8 @@ static uint64_t inner_failure_limit(const struct guard *guard)
     const struct job_options *options = &guard->setup->options;
     const struct guard_shared *shared = guard->shared;
     uint64_t ended_ns = atomic_load(&shared->ended_ns);
-    if (ended_ns == 0 || inner_may_keep(guard) || atomic_load(&shared->keeps_nothing)) {
+    if (ended_ns == 0 || options->failure_wait_ms == 0 || inner_may_keep(guard) ||
+        atomic_load(&shared->keeps_nothing)) {
         return 0;
     }
     uint64_t limit = later(ended_ns, options->failure_wait_ms);
@@ -303,20 +303,18 @@ static uint64_t inner_failure_limit(const struct guard *guard)
     return limit;
 }
 
-/* Postpones the stop of a failed command's processes while they include background work. Returns whether to look for
- * that work again. */
+/* Looks for a failed command's background work. Returns whether to look again. */
 static bool inner_watch_failure(struct guard *guard, uint64_t now)
 {
-    uint64_t limit = inner_failure_limit(guard);
-    if (now < limit) {
-        char names[JOB_NAMES_BYTES];
-        (void)tree_count(&guard->setup->tree, getpid());
-        if (tree_name_work(&guard->setup->tree, names, sizeof names)) {
-            guard->grace_ns = later(now, JOB_LINGER_MS); /* one scan can miss work that forks and exits */
-        }
+    if (inner_failure_limit(guard) == 0) {
+        return false;
     }
-    guard->grace_ns = MIN(guard->grace_ns, limit);
-    return now < limit;
+    char names[JOB_NAMES_BYTES];
+    (void)tree_count(&guard->setup->tree, getpid());
+    if (tree_name_work(&guard->setup->tree, names, sizeof names)) {
+        atomic_store(&guard->shared->worked_ns, now);
+    }
+    return true;
 }
 
 /* Returns the reason (enum job_end) to stop the job now. If there is none yet, returns GUARD_NO_REASON, and `*wake` is
@@ -338,11 +336,13 @@ static int inner_reason(const struct guard *guard, uint64_t now, uint64_t *wake)
     if (!is_working) {
         uint64_t idle_ns = MAX(ended_ns, atomic_load(&shared->worked_ns));
         end = later(idle_ns, inner_may_keep(guard) ? JOB_KEEP_MS : JOB_LINGER_MS);
-        end = MAX(end, guard->grace_ns);
+        if (!inner_awaits_work(guard)) {
+            end = MIN(end, MAX(later(ended_ns, JOB_LINGER_MS), inner_failure_limit(guard)));
+        }
     } else if (options->max_runtime_ms > 0) {
         end = later(atomic_load(&shared->started_ns), options->max_runtime_ms);
     } else if (ended_ns != 0) {
-        end = MAX(later(ended_ns, options->wait_ms), options->wait_until_ns);
+        end = MAX(later(ended_ns, options->wait_ms), atomic_load(&shared->wait_until_ns));
     }
     *wake = MIN(*wake, end);
     return now < end ? GUARD_NO_REASON : is_working ? JOB_MAX_RUNTIME : JOB_EXITED;

@@ -22,6 +22,7 @@ struct guard_shared {
     _Atomic uint64_t signals; /* signals to forward to the command: bit N − 1 is signal N */
     _Atomic unsigned stops;   /* how many times `job_stop` was called */
     _Atomic bool keeps_nothing;
+    _Atomic uint64_t wait_until_ns; /* see `job_limit_wait`; UINT64_MAX until that is called */
     /* the job's state, mostly written by the guards */
     _Atomic int reason; /* why the job was ended (enum job_end); only the first reason is stored */
     /* `had_exited` is true if the command had exited by itself, when `reason` was set. The job's result is then the

@@ -158,6 +158,7 @@ struct job *job_start(const struct job_options *options, struct job_result *resu
     bool started = job_open(job, &setup);
     if (started) {
         atomic_store(&job->shared->deadline_ns, options->deadline_ns);
+        atomic_store(&job->shared->wait_until_ns, UINT64_MAX);
         atomic_store(&job->shared->reason, GUARD_NO_REASON);
         started = job_fork(job, &setup);
     }
@@ -195,6 +196,12 @@ void job_extend(struct job *job, uint64_t deadline_ns)
         job_wake(job); /* only for an earlier deadline: the guards notice a later one when their timers fire */
         guard_set_timer(job->timer, job_last_ns(job));
     }
+}
+
+void job_limit_wait(struct job *job, uint64_t until_ns)
+{
+    atomic_store(&job->shared->wait_until_ns, until_ns);
+    job_wake(job);
 }
 
 void job_stop(struct job *job)

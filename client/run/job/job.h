@@ -72,8 +72,7 @@ struct job_options {
     int stop_signal;                     /* 0: SIGTERM */
     bool keeps_children;                 /* if the command exits by itself, its descendants are left running */
     bool waits_after[JOB_EXIT_CODES];    /* the exit codes after which the job waits for background work */
-    uint64_t wait_ms;                    /* the limit of that wait, if there is no `max_runtime_ms` */
-    uint64_t wait_until_ns;              /* on CLOCK_BOOTTIME; replaces the limit of `wait_ms` if it is later */
+    uint64_t wait_ms;                    /* the least limit of that wait; see `job_limit_wait` */
     uint64_t failure_wait_ms;            /* the wait after any other end of the command; it never changes the result */
     bool spares_after[JOB_EXIT_CODES];   /* the exit codes after which daemons are left running */
     const int *output_fds;               /* two descriptors above 2, for stdout and stderr; NULL: the caller's */
@@ -130,6 +129,10 @@ bool job_poll(struct job *job, struct job_result *result);
 
 /* Moves the deadline, to a later or an earlier time. Thread-safe. */
 void job_extend(struct job *job, uint64_t deadline_ns);
+
+/* Without `max_runtime_ms`, the wait for background work has no limit until this is called. It then ends at `until_ns`,
+ * on CLOCK_BOOTTIME, or `wait_ms` after the command's exit if that is later. Call it once `job_poll` shows the work. */
+void job_limit_wait(struct job *job, uint64_t until_ns);
 
 /* Stops the job: all its processes get the stop signal, and SIGKILL after `kill_after_ms`. SIGKILL comes sooner if the
  * deadline requires that, and at once after a second call. Async-signal-safe and thread-safe. */

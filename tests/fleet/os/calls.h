@@ -126,6 +126,7 @@ REPLACED(job_extend);
 REPLACED(job_fd);
 REPLACED(job_heritage_get);
 REPLACED(job_keep_nothing);
+REPLACED(job_limit_wait);
 REPLACED(job_poll);
 REPLACED(job_signal);
 REPLACED(job_start);

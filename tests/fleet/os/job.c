@@ -171,6 +171,12 @@ void os_job_stop(struct job *job)
     os_job_signal(job, SIGTERM);
 }
 
+void os_job_limit_wait(struct job *job, uint64_t until_ns)
+{
+    (void)job;
+    (void)until_ns;
+}
+
 void os_job_keep_nothing(struct job *job)
 {
     (void)job;

@@ -318,6 +318,7 @@ static void background_work_that_is_cut_short_is_unfinished(void **state)
             .options = {.waits_after = {true}, .wait_ms = ends[i] == JOB_MAX_RUNTIME ? 1000 : FOREVER_MS}};
         scene_start(&scene, "(while kill -0 $$ 2>&-; do sleep 0.01; done; echo 1 >&9; exec tail -f /dev/null) &");
         assert_int_equal(scene_read_number(&scene), 1);
+        job_limit_wait(scene.job, 0);
         if (ends[i] == JOB_STOPPED) {
             job_stop(scene.job);
         } else if (ends[i] == JOB_DEADLINE) {
