@@ -187,7 +187,8 @@ struct firing {
     uint64_t heard_ms;
     uint64_t wait_until_ms;
     uint64_t standby_until_ms;
-    uint64_t repeat_until_ms; /* if not 0, the next request is not repeated after this time */
+    uint64_t repeat_until_ms;  /* if not 0, the next request is not repeated after this time */
+    uint64_t earlier_lapse_ms; /* when the lock that another firing held after an outage would lapse; 0: none seen */
     uint64_t poll_until_ms;
     uint64_t yield_until_ms;
     uint64_t last_attempt_token;

@@ -173,6 +173,19 @@ static uint64_t obstacle_until_ms(const struct step *step, const struct firing_r
     }
 }
 
+/* Returns until when a host that has ridden out an outage waits for another firing's lock, or 0. A lock doesn't age
+ * during an outage, so its run may have ended long ago. A renewal shows that the run goes on, and so does not extend the
+ * wait. The host doesn't wait for a lock that will outlast the firing's `outage_end_ms`. */
+static uint64_t earlier_lapse_ms(const struct step *step, const struct firing_response *response)
+{
+    struct firing *firing = step->firing;
+    if (firing->earlier_lapse_ms == 0 && step_rides_out_outage(step) &&
+        response->result->remaining_ms < step_outage_left_ms(step)) {
+        firing->earlier_lapse_ms = lapse_until_ms(step, response);
+    }
+    return firing->earlier_lapse_ms;
+}
+
 /* Returns until when the host waits because a different firing holds the lock or slot, or 0 if there is no such wait.
  * That firing's holder may be dead, or may never confirm its grant. The table has a row for each of these cases, in
  * addition to the row for the refusal's obstacle. After an outage, the host waits for any unconfirmed grant, which may
@@ -190,6 +203,8 @@ static uint64_t holder_until_ms(const struct step *step, const struct firing_res
     }
     if (step->rules->attempts > 1 && !firing_skips_overlap(step->firing, response->result)) {
         until_ms = obstacle_until_ms(step, response, WAIT_FOR_EARLIER_FIRING);
+    } else if (obstacle_of(step, response) == WAIT_FOR_EARLIER_RUN) {
+        until_ms = earlier_lapse_ms(step, response);
     }
     if (is_provisional) {
         uint64_t lapse_ms = obstacle_until_ms(step, response, WAIT_FOR_UNCONFIRMED_GRANT);

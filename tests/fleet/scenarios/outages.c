@@ -149,6 +149,32 @@ SCENARIO(a_grant_that_an_outage_left_unconfirmed_does_not_cost_the_firing)
     expect_int(run->exit_code, 0);
 }
 
+SCENARIO(a_lock_that_an_outage_kept_alive_does_not_cost_the_next_firing)
+{
+    static const char *const lines[] = {"run ended --every 15m -- work 10s",
+                                        "run alive --every 15m --ttl 30m -- work 25m",
+                                        "run renews --every 15m --ttl 8m -- work 40m"};
+    struct process *runs[_Countof(lines)];
+    advance_to("03:13");
+    for (size_t i = 0; i < _Countof(lines); i++) {
+        baton_start("a", "%s", lines[i]);
+    }
+    advance_to("03:13:05");
+    node_kill(0);
+    advance_to("03:15");
+    for (size_t i = 0; i < _Countof(lines); i++) {
+        runs[i] = baton_start("b", "%s", lines[i]);
+    }
+    advance_to("03:16");
+    node_start(0);
+    advance_to("03:26");
+    expect_firing("ended", "03:15", "{'state': 'succeeded'}");
+    expect_exit(runs[0], 0, "03:16:50..03:17:20");
+    expect_exit(runs[1], 0, "03:16..03:16:10");
+    expect_exit(runs[2], 0, "03:23:40..03:24:20");
+    expect_int(execution_count("work"), 4);
+}
+
 SCENARIO(the_estimate_of_a_policy_must_still_fit_after_an_outage)
 {
     baton_ok("schedule set backup --estimate 45m");
