@@ -231,13 +231,32 @@ reason() {
 
 # ---- the lock ----
 
-# acquire ASK...: sets $token, or exits. ASK is the function that repeats the request. With the idempotency key, a retry after a lost
-# response gets the same grant.
+# Whether the refusal in $response names the lock of another firing.
+is_held_for_other_firing() {
+    case $response in *'"same_occurrence":false'*) [ -n "$(string occurrence)" ] ;; *) return 1 ;; esac
+}
+
+# ask_until_lapse METHOD PATH [CURL_OPTION...]: like ask_through_outage, but after an outage it also waits for an earlier firing's lock.
+# A lock doesn't age during an outage, so its run may have ended long ago. A renewal of that lock doesn't extend the wait.
+ask_until_lapse() {
+    ask_through_outage "$@" && [ -n "$has_waited" ] && is_held_for_other_firing || return
+    lapse_ms=$(($(now_ms) + $(number remaining_ms) + 2000))
+    [ "$lapse_ms" -lt $((began_ms + OUTAGE_MS)) ] || return
+    while is_held_for_other_firing && [ "$(now_ms)" -lt "$lapse_ms" ] && sleep 2 && [ -z "$signalled" ]; do
+        ask_through_outage "$@"
+    done
+}
+
+# Sets $token, or exits. With the idempotency key, a retry after a lost response gets the same grant.
 acquire() {
     first_sent_ms=$(now_ms)
-    "$@" POST "$path" -H "Idempotency-Key: $(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')" \
+    set -- POST "$path" -H "Idempotency-Key: $(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')" \
         --data-urlencode "holder=$holder" -d "ttl=${ttl_ms}ms" ${occurrence:+--data-urlencode "occurrence=$occurrence"} \
         ${cron:+--data-urlencode "cron=$cron"} ${zone:+--data-urlencode "timezone=$zone"} ${window:+--data-urlencode "window=$window"}
+    case $cron in
+    '' | *@[Mm][Aa][Nn][Uu][Aa][Ll]*) ask_for "$patience_ms" "$@" ;; # no firing is planned
+    *) ask_until_lapse "$@" ;;
+    esac
     token=$(number token)
     [ "$status" != 201 ] || [ -z "$token" ] || return 0
     [ -z "$signalled" ] || fail $TERMINATED "${skipped}a signal arrived"
@@ -308,24 +327,26 @@ refresh_lock() {
     done
 }
 
-# Prints how many seconds ago the firing in $response was due, by the cluster's clock. Fails for a trigger, and for a firing that the
-# user has named.
+# Prints how many seconds ago the firing in $response was due, by the cluster's clock. Fails if its name is not a time, as for a trigger.
 lateness() {
-    [ "${occurrence:-@firing}" = @firing ] && planned_s=$(seconds occurrence) && expires_s=$(seconds expires_at) &&
+    planned_s=$(seconds occurrence) && expires_s=$(seconds expires_at) &&
         printf %s $((expires_s - ($(number remaining_ms) + 999) / 1000 - planned_s))
 }
 
 # A wait can end with the next firing, which the cluster grants up to a minute early. It can also end with a grant from before the
-# outage, whose window has closed since.
+# outage, whose window has closed since. A firing that the user has named may be far ahead, or have closed before the wait, and then
+# starts at once.
 await_start() {
     ask_through_outage GET "/schedules/$schedule/timetable"
     window_ms=$(number window_ms)
     refresh_lock
-    while late_s=$(lateness) && [ "$late_s" -lt 0 ]; do
+    while late_s=$(lateness) && [ "$late_s" -lt 0 ] && [ "${occurrence:-@firing}" = @firing ]; do
         sleep 1
         refresh_lock
     done
-    if [ -n "$late_s" ] && [ -n "$window_ms" ] && [ "$late_s" -gt $((window_ms / 1000)) ]; then
+    [ -n "$late_s" ] && [ -n "$window_ms" ] || return 0
+    closed_s=$((late_s - window_ms / 1000)) waited_s=$((($(now_ms) - began_ms) / 1000 + 2)) # rounded up, like $late_s
+    if [ "$closed_s" -gt 0 ] && [ "$closed_s" -le "$waited_s" ]; then
         abandon $NOT_GRANTED 'the window closed during an outage'
     fi
 }
@@ -521,10 +542,7 @@ fi
 
 trap signalled=yes HUP INT TERM # before the grant, so that no signal leaves the lock held or the command unguarded
 began_ms=$(now_ms)
-case $cron in
-'' | *@[Mm][Aa][Nn][Uu][Aa][Ll]*) acquire ask_for "$patience_ms" ;; # no firing is planned
-*) acquire ask_through_outage ;;
-esac
+acquire
 if [ -n "$has_waited" ]; then await_start; else set_deadlines; fi
 [ -z "$signalled" ] || abandon $TERMINATED 'a signal arrived'
 

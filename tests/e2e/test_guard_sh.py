@@ -56,28 +56,34 @@ def test_a_signal_or_a_lost_lock_ends_the_wait_of_guard_sh_after_a_failure() -> 
 def test_guard_sh_rides_out_an_outage() -> None:
     """The outage lasts until the deadline that the first request would give the command."""
     with one_node_for_guard_sh() as scene:
-        late, early, closed, told, unknown, impatient = (scene.guards('date +%s >"$HERE/ran"; sleep 0.5')[0] for _ in range(6))
+        late, early, closed, told, unknown, impatient, blocked, named, past = (scene.guards('date +%s >"$HERE/ran"; sleep 0.5')[0] for _ in range(9))
+        equal(scene.node.request("PUT", f"/schedules/{blocked.schedule}", {"safety_margin_ms": 0}).status // 100, 2, "the policy")
+        earlier = {"holder": "gone", "ttl_ms": 7000, "occurrence": "earlier"}
+        equal(scene.node.request("POST", f"/locks/{blocked.schedule}", earlier).status, 201, "the lock that the outage keeps alive")
         scene.node.kill()
         now_s = int(time.time())
-        for guard in (late, told, unknown, impatient):
+        for guard in (late, told, unknown, impatient, blocked):
             guard.plan(now_s)
         early.plan(now_s + 20)
         closed.plan(now_s, "--window", "5s")
+        for guard, at_s in ((named, now_s), (past, now_s - 3600)):
+            guard.plan(at_s, "--window", "11s").environment["BATON_OCCURRENCE"] = time.strftime("%FT%TZ", time.gmtime(at_s))
         pathlib.Path(unknown.path("token")).write_text(f"{scene.secret[::-1]}\n", "ascii")
         impatient.change_script("OUTAGE_MS=600000", "OUTAGE_MS=0")
-        waiting = [guard.start() for guard in (late, early, closed, told, unknown)]
+        waiting = [guard.start() for guard in (late, early, closed, told, unknown, blocked, named, past)]
         check("skipped — lock service unavailable: " in impatient.start().end(NOT_GRANTED), "the wait has a limit")
         wait_for(lambda: all(STILL_TRYING in guard.read("error") for guard in waiting), "the guards say that they wait", pause=0.1)
         told.process.send_signal(signal.SIGTERM)
         told.end(128 + signal.SIGTERM)
         wait_for(lambda: time.time() > now_s + 13, "the deadline has passed", pause=0.1)
         scene.node.start()
-        for guard in (late, early):
+        for guard in (late, early, blocked, past):
             equal([STILL_TRYING in line for line in guard.end(0).splitlines()], [True], "the lines that the guard has printed")
         check(int(early.read("ran")) >= now_s + 20, "no firing starts early")
-        check("the window closed" in closed.end(NOT_GRANTED), "the window limits the delay")
+        for guard in (closed, named):
+            check("the window closed" in guard.end(NOT_GRANTED), "the window limits the delay")
         check("status 401" in unknown.end(NOT_GRANTED), "a refusal ends the wait")
-        equal([guard.read("ran") for guard in (closed, told, unknown, impatient)], [None] * 4, "what else ran")
+        equal([guard.read("ran") for guard in (closed, named, told, unknown, impatient)], [None] * 5, "what else ran")
 
 
 @marks.takes(20)
