@@ -122,8 +122,10 @@ void runJob(Orchestrator &orchestrator, const std::string &schedule, const Input
     job.schedule_id = schedule;
     job.started_at_ms = line.number("started_at_ms");
     job.forced = line.flag("forced");
-    const std::vector<Orchestrator::Task> tasks(line.number("tasks"),
-                                                orchestrator.taskOf(MaintenanceTaskType::MVCC_CLEANUP));
+    std::vector<Orchestrator::Task> tasks(line.number("tasks"), orchestrator.taskOf(MaintenanceTaskType::MVCC_CLEANUP));
+    if (line.flag("has_unhandled_task")) {
+        tasks.emplace_back(nullptr);
+    }
     std::future<void> canceller;
     if (line.flag("next_line_cancels")) {
         canceller = std::async(std::launch::async, [&orchestrator] {

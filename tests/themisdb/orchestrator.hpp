@@ -4,8 +4,9 @@
 // - the default TTL is the maintenance window, here four hours, and 30 s;
 // - a cancellation is noticed between tasks, and leaves last_run_state stale, or "success" if it came during the last task;
 // - a task's exception releases the lock while it unwinds the stack, and leaves the job running for good, without a message;
-// - stop() cancels no job and waits for none; scheduler.hpp has the threads;
-// - no mutex is held while the lock is called, and none is recursive.
+// - a task without a handler is left out, and the job then ends as skipped, with a progress of 100 and last_run_state "success";
+// - stop() cancels all jobs, and waits for them; scheduler.hpp has the threads;
+// - no mutex that the adapter needs is held while the lock is called, and none is recursive.
 #pragma once
 
 #include <atomic>
@@ -17,6 +18,7 @@
 #include <mutex>
 #include <optional>
 #include <random>
+#include <shared_mutex>
 #include <string>
 #include <vector>
 
@@ -52,6 +54,7 @@ struct MaintenanceScheduleEntry {
 struct OrchestratorJob {
     std::string id, schedule_id, error_message;
     MaintenanceJobState state = MaintenanceJobState::RUNNING;
+    double progress_pct = 0;
     std::int64_t started_at_ms = 0;
     bool forced = false;
 };
@@ -60,7 +63,7 @@ class Orchestrator
 {
   public:
     using State = MaintenanceJobState;
-    using Task = std::function<std::string()>; // returns an error, or nothing
+    using Task = std::function<std::string()>; // returns an error, or nothing; null if it has no handler
 
     std::function<void(const std::string &line)> debug = [](const std::string &) {};
     std::function<void()> onCancel = [] {};
@@ -68,6 +71,10 @@ class Orchestrator
     void stop()
     {
         isRunning_ = false;
+        for (const OrchestratorJob &job : listJobs(true)) {
+            cancelJob(job.id);
+        }
+        const std::scoped_lock idle(gate_);
     }
 
     bool isRunning() const noexcept
@@ -151,6 +158,7 @@ class Orchestrator
     // Runs on the caller's thread, and returns the job's final state.
     State execute(OrchestratorJob job, bool isInWindow, const std::vector<Task> &tasks)
     {
+        const std::shared_lock busy(gate_);
         job.id = randomId();
         {
             const std::scoped_lock guard(mutex_);
@@ -188,16 +196,28 @@ class Orchestrator
         return std::to_string(random()) + "-" + std::to_string(random());
     }
 
-    void runTasks(const OrchestratorJob &job, const std::vector<Task> &tasks)
+    void runTasks(OrchestratorJob job, const std::vector<Task> &tasks)
     {
         std::string errors;
+        bool lacksHandler = false;
         for (const Task &task : tasks) {
             if (getJob(job.id)->state == State::CANCELLED) {
                 return;
             }
-            errors += task();
+            if (task) {
+                errors += task();
+            } else {
+                lacksHandler = true;
+            }
         }
-        finish(job, errors.empty() ? State::SUCCEEDED : State::FAILED, errors);
+        job.progress_pct = 100;
+        if (!errors.empty()) {
+            finish(job, State::FAILED, errors);
+        } else if (lacksHandler) {
+            finish(job, State::SKIPPED, "a task has no handler");
+        } else {
+            finish(job, State::SUCCEEDED, "");
+        }
     }
 
     void finish(const OrchestratorJob &job, State state, const std::string &error)
@@ -206,16 +226,18 @@ class Orchestrator
         if (OrchestratorJob &stored = jobs_.at(job.id); stored.state != State::CANCELLED) {
             stored.state = state;
             stored.error_message = error;
+            stored.progress_pct = job.progress_pct;
         }
         if (const auto schedule = schedules_.find(job.schedule_id); schedule != schedules_.end()) {
             schedule->second.last_job_id = job.id;
-            schedule->second.last_run_state = state == State::SUCCEEDED ? "success"
-                                              : state == State::FAILED  ? "failed"
+            schedule->second.last_run_state = state == State::FAILED    ? "failed"
+                                              : job.progress_pct == 100 ? "success"
                                                                         : "skipped";
         }
     }
 
     std::atomic<bool> isRunning_{true};
+    std::shared_mutex gate_; // each job holds a share, so that stop() can wait for all
     mutable std::mutex mutex_;
     std::map<std::string, MaintenanceScheduleEntry> schedules_;
     std::map<std::string, OrchestratorJob> jobs_;

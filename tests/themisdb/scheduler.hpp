@@ -2,7 +2,6 @@
 // - it ticks every 10 s, and starts each task that is due and not running, so one firing is started on every tick of its minute;
 // - it runs at most 4 tasks at a time, each on a thread of its own, and a task that finds no slot within its minute is lost;
 // - stop() tells no task, and joins them all.
-// ThemisDB's also frees the function of a running task when its schedule changes or the orchestrator stops. This one doesn't.
 #pragma once
 
 #include <algorithm>

@@ -4,6 +4,7 @@ import datetime
 import pathlib
 import re
 import shutil
+import threading
 import time
 
 import harness
@@ -144,7 +145,7 @@ def await_turn(database: Database, number: int, job: str) -> None:
 
 @marks.takes(3)
 def test_a_shutdown_ends_the_wait_for_a_turn() -> str:
-    """The scheduler joins the job. The request to a silent service would outlast the test's patience."""
+    """ThemisDB waits for the job. The request to a silent service would outlast the test's patience."""
     node, (name, job) = shared_node(), new_schedule()
     config = {"each_host": name, "tick_ms": 50, "timeout_ms": 3_600_000}
     with Database(name, "db-a", **config) as a, FaultyProxy(node) as proxy:
@@ -333,6 +334,39 @@ def test_a_job_outside_its_window_leaves_the_firing_open():
     name, schedule = new_schedule()
     with Database(name, "db-a") as a, Database(name, "db-b") as b:
         a.run("skipped", outside_window=True)
+        b.run("succeeded")
+    equal(outcomes(shared_node(), schedule), ["succeeded", "abandoned"], "runs")
+
+
+def test_a_job_with_an_unhandled_task_runs_once_and_is_no_success() -> None:
+    name, schedule = new_schedule()
+    with Database(name, "db-a") as a, Database(name, "db-b") as b:
+        a.fire(has_unhandled_task=True)
+        a.send()
+        a.ends("skipped")
+        for database in (a, b):
+            database.run("skipped", PLANNED + 10)
+            equal(database.peers(), ["(none: occurrence_done)"], "the reason")
+    equal([(run["outcome"], run["message"]) for run in runs(shared_node(), schedule)], [("ended", "a task has no handler")], "runs")
+
+
+def test_a_shutdown_during_the_request_leaves_the_firing_open() -> None:
+    name, schedule = new_schedule()
+    has_asked, may_answer = threading.Event(), threading.Event()
+
+    def delay(_: bytes) -> None:
+        has_asked.set()
+        may_answer.wait()
+
+    with FaultyProxy(shared_node()) as proxy, Database(name, "db-a", endpoints=proxy.url, tick_ms=50) as a, Database(name, "db-b") as b:
+        proxy.intercept = delay
+        a.set_due()
+        wait_for(has_asked.is_set, "the request")
+        a.set_due(at=0)
+        a.send(do="stop")
+        a.wait("cancelled")
+        may_answer.set()
+        a.wait("stopped")
         b.run("succeeded")
     equal(outcomes(shared_node(), schedule), ["succeeded", "abandoned"], "runs")
 

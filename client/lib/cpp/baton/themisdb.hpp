@@ -172,10 +172,10 @@ class Locks
     // that lock was refused and the job may run without it.
     std::string acquire(Plan &plan, const std::function<void()> &cancel)
     {
+        Plan shared = plan;
+        shared.name = std::exchange(shared.sharedName, "");
+        shared.cron.clear();
         if (!plan.sharedName.empty()) {
-            Plan shared = plan;
-            shared.name = plan.sharedName;
-            shared.cron.clear();
             if (const baton_result result = take(shared, cancel); result.status != BATON_OK) {
                 if (!leavesFiringOpen(result)) {
                     return describe(result);
@@ -185,15 +185,16 @@ class Locks
         }
         const baton_result result = take(plan, cancel);
         if (result.status != BATON_OK && !plan.sharedName.empty()) {
-            report({plan.sharedName}, {BATON_ABANDONED, ""});
+            report(shared, {BATON_ABANDONED, ""});
         }
         return result.status == BATON_OK ? "" : describe(result);
     }
 
-    // Releases the named locks with the job's result. Blocks for at most Options::timeoutMs; after that, the report
+    // Releases the plan's locks with the job's result. Blocks for at most Options::timeoutMs; after that, the report
     // continues in the background.
-    void report(const std::vector<std::string> &names, const Ending &ending)
+    void report(const Plan &plan, const Ending &ending)
     {
+        const auto names = plan.sharedName.empty() ? std::vector{plan.name} : std::vector{plan.name, plan.sharedName};
         for (const std::string &name : names) {
             const std::lock_guard<std::mutex> guard(mutex_);
             cancels_[name] = nullptr;
@@ -325,7 +326,7 @@ class Locks
         return refusal.value_or(withdrawn);
     }
 
-    // Like `ask`, but returns std::nullopt promptly if the node shuts down. The scheduler joins this thread when it
+    // Like `ask`, but returns std::nullopt promptly if the node shuts down. ThemisDB waits for this thread when it
     // stops, and a request to an unresponsive service lasts for its whole timeout. So at a shutdown the request
     // continues in the background, where a late grant is released.
     std::optional<baton_result> askUnlessStopping(const Plan &plan, std::uint64_t waitMs)
@@ -537,6 +538,15 @@ inline std::string occurrenceOf(std::time_t firing)
     return {text, std::strftime(text, sizeof text, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&firing, &utc))};
 }
 
+// Whether the job has reached the end of its task list. ThemisDB calls a job skipped if it started no task, but also if
+// one task had no handler and all others ran. Only the progress tells the two apart.
+template <class Job> bool hasRunItsTasks(const Job &job)
+{
+    bool isComplete = false;
+    ifPresent(job, [&](const auto &own) -> decltype(void(own.progress_pct)) { isComplete = own.progress_pct >= 100; });
+    return isComplete;
+}
+
 // Never defined. It only serves to deduce the interface type that setDistributedLock takes.
 template <class Result, class Class, class Pointer>
 typename std::decay_t<Pointer>::element_type *interfaceOf(Result (Class::*)(Pointer));
@@ -559,11 +569,8 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
     {
     }
 
-    bool tryAcquire(const std::string &borrowedKey, std::int64_t ttl_ms) override
+    bool tryAcquire(const std::string &key, std::int64_t ttl_ms) override
     {
-        // Copy the key: ThemisDB frees the original if it stops while this call waits.
-        // NOLINTNEXTLINE(performance-unnecessary-copy-initialization)
-        const std::string key = borrowedKey;
         const auto schedule = orchestrator_.getSchedule(key);
         if (!schedule) {
             locks_->log.write(BATON_ERROR, "the orchestrator has no schedule " + key);
@@ -597,6 +604,11 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         });
         if (!refusal.empty()) {
             return refuse(key, refusal);
+        }
+        // A job that was cancelled during the request, as by a shutdown, starts no task. Another node may run it.
+        if (isCancelled(key, !jobs.empty())) {
+            locks_->report(plan, {BATON_ABANDONED, ""});
+            return refuse(key, "(none: withdrawn)");
         }
         Run run{plan,
                 {},
@@ -632,9 +644,7 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
             if (ending.outcome == BATON_FAILED && !run.mapped().plan.eachHost) {
                 holdBack(key, run.mapped());
             }
-            const detail::Plan &plan = run.mapped().plan;
-            locks_->report(plan.sharedName.empty() ? std::vector{plan.name} : std::vector{plan.name, plan.sharedName},
-                           ending);
+            locks_->report(run.mapped().plan, ending);
         }
     }
 
@@ -669,8 +679,8 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return run != runs_.end() ? locks_->lock().token(run->second.plan.name) : 0;
     }
 
-    // Ends all waits for a turn, and skips later jobs of rolling schedules. Call it first in a shutdown that stops
-    // the scheduler before the orchestrator, because the scheduler waits for its jobs.
+    // Ends all waits for a turn, and skips later jobs of rolling schedules. Stopping the orchestrator does that too.
+    // Call this first in a shutdown that stops the scheduler before the orchestrator, so that running jobs can finish.
     void stopWaiting()
     {
         hasStoppedWaiting_ = true;
@@ -730,9 +740,8 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
                 return false;
             }
             const auto schedule = orchestrator_.getSchedule(key);
-            const bool isCancelled = hadJob && startingJobs(key).empty();
             const bool isWithdrawn = !schedule || (wasEnabled && !schedule->enabled);
-            return !isWithdrawn && !isCancelled && std::chrono::steady_clock::now() < end;
+            return !isWithdrawn && !isCancelled(key, hadJob) && std::chrono::steady_clock::now() < end;
         };
     }
 
@@ -786,6 +795,12 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         const auto hasEnded = [this](const auto &job) { return leftRunning_.count(job.id) != 0; };
         jobs.erase(std::remove_if(jobs.begin(), jobs.end(), hasEnded), jobs.end());
         return jobs;
+    }
+
+    // Whether the job that is requesting the lock has been cancelled. `hadJob`: it was among the startingJobs at first.
+    bool isCancelled(const std::string &key, bool hadJob) const
+    {
+        return hadJob && startingJobs(key).empty();
     }
 
     // Remembers the jobs of `run` that are still listed as active at the release. After a task has thrown an exception,
@@ -883,6 +898,9 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
             case State::CANCELLED:
                 return {BATON_FAILED, "the job was cancelled", "interrupted"};
             case State::SKIPPED:
+                if (detail::hasRunItsTasks(*job)) {
+                    return {BATON_ENDED, job->error_message}; // no success, because perhaps no task had a handler
+                }
                 skipped++;
                 skipMessage = job->error_message;
                 break;
@@ -951,7 +969,7 @@ template <class Orchestrator, class TaskType>
 void registerTaskHandler(Orchestrator &orchestrator, TaskType type,
                          std::shared_ptr<detail::HandlerInterface<Orchestrator>> handler)
 {
-    using Handler = detail::Handler<detail::HandlerInterface<Orchestrator>, TaskType>;
+    using Handler = detail::StoppableHandler<detail::HandlerInterface<Orchestrator>, TaskType>;
     orchestrator.registerTaskHandler(type, handler ? std::make_shared<Handler>(std::move(handler)) : nullptr);
 }
 

@@ -13,6 +13,9 @@
 #include <type_traits>
 #include <typeinfo>
 #include <utility>
+#if __has_include(<stop_token>)
+#include <stop_token> // defines __cpp_lib_jthread, but not in C++17
+#endif
 
 #include <cxxabi.h>
 
@@ -42,7 +45,7 @@ inline std::string currentExceptionType()
 
 // Implements themis::maintenance::IMaintenanceTaskHandler by calling another handler. It saves the type of an
 // exception in thrownType, and rethrows the exception unchanged.
-template <class Interface, class TaskType> class Handler final : public Interface
+template <class Interface, class TaskType> class Handler : public Interface
 {
   public:
     using Result = decltype(std::declval<Interface &>().execute(std::string(), std::declval<TaskType>()));
@@ -51,14 +54,11 @@ template <class Interface, class TaskType> class Handler final : public Interfac
     {
     }
 
+    using Interface::execute;
+
     Result execute(const std::string &jobId, TaskType type) override
     {
-        try {
-            return inner_->execute(jobId, type);
-        } catch (...) {
-            thrownType() = currentExceptionType();
-            throw;
-        }
+        return callInner(jobId, type);
     }
 
     std::string handlerName() const override
@@ -66,9 +66,41 @@ template <class Interface, class TaskType> class Handler final : public Interfac
         return inner_->handlerName();
     }
 
+  protected:
+    template <class... Arguments> Result callInner(const Arguments &...arguments)
+    {
+        try {
+            return inner_->execute(arguments...);
+        } catch (...) {
+            thrownType() = currentExceptionType();
+            throw;
+        }
+    }
+
   private:
     const std::shared_ptr<Interface> inner_;
 };
+
+// A Handler that also passes on the stop token, if the compiler has that type and ThemisDB's interface takes one.
+template <class Interface, class TaskType, class = void> struct StoppableHandler final : Handler<Interface, TaskType> {
+    using Handler<Interface, TaskType>::Handler;
+};
+
+#ifdef __cpp_lib_jthread
+template <class Interface, class TaskType>
+struct StoppableHandler<Interface, TaskType,
+                        decltype(void(std::declval<Interface &>().execute("", TaskType(), std::stop_token())))>
+    final : Handler<Interface, TaskType> {
+    using Base = Handler<Interface, TaskType>;
+    using Base::Base;
+    using Base::execute;
+
+    typename Base::Result execute(const std::string &jobId, TaskType type, std::stop_token stop) override
+    {
+        return this->callInner(jobId, type, stop);
+    }
+};
+#endif
 
 // Never defined. It only serves to deduce the interface type that registerTaskHandler takes.
 template <class Result, class Class, class TaskType, class Pointer>
