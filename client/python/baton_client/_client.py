@@ -78,7 +78,7 @@ class Client:
             max_runtime: How long the code may run once it has the lock. Then it is told to stop, and the run fails.
                 It keeps the lock until it returns. With `kill`, the process exits within one TTL. Default, or 0: no limit.
             interrupt: Whether to raise LockLost inside synchronous code that must stop. Only in the main thread. True: at once, and only once.
-                Default: only for a lost lock, once after half of `Lock.remaining`, and every second from 1 s before the lock ends.
+                Default: only for a lost lock, after half of `Lock.remaining`. From 1 s before the lock ends, a BaseException follows every second.
                 If the code runs an asyncio loop, its tasks are cancelled instead. Nothing happens if the program handles SIGURG.
             kill: Exit the process with code 76 if the code is still running when the lock ends.
             report_output: Report the last lines of an exception's traceback, with secrets masked, instead of only its type.

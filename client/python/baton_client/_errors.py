@@ -47,6 +47,10 @@ class LockLost(BatonError):
     """The lock ended, or was about to, while the function ran. `code` is `revoked`, `lock_lost`, `deadline` or `max_runtime`."""
 
 
+class LockLostInterrupt(BaseException):
+    """Follows a LockLost that did not stop the function. `except Exception` lets it pass, and the lock's guard turns it into LockLost."""
+
+
 class UnfinishedWork(TypeError):
     """A guarded function returned work that would run after the lock's release."""
 

@@ -17,10 +17,11 @@ from typing import Any
 
 from . import _green
 from ._acquire import Acquisition
+from ._errors import LockLostInterrupt
 from ._exchange import now
 from ._lock import CHECK_INTERVAL, Lock
 
-REPEAT_AFTER = 1.0  # `except Exception` swallows an interrupt
+REPEAT_AFTER = 1.0  # the function may catch an interrupt and go on
 REPEAT_FROM = 1.0  # seconds before the lock ends; an earlier repeat would cut off a clean-up
 
 
@@ -119,6 +120,7 @@ class Interrupter:
         self._is_open = True
         self._has_interrupted = False
         self._has_cancelled_tasks = False
+        self._repeat: LockLostInterrupt | None = None
         self._thread_id, self._greenlet = _green.unpatched("get_ident")(), _green.current_greenlet()
         _handler.add(self)
         register = lock.on_lost if is_explicit else lock._on_cancel  # work that ends before the default interrupt is complete
@@ -136,7 +138,9 @@ class Interrupter:
         _handler.remove(self)
 
     def has_caused(self, error: BaseException | None) -> bool:
-        """Whether `error` is the cancellation of the tasks, which the caller should see as LockLost."""
+        """Whether `error` is this lock's repeated interrupt or its cancellation of the tasks, which the caller should see as LockLost."""
+        if isinstance(error, LockLostInterrupt):
+            return error is self._repeat  # an outer lock's interrupt must pass this guard
         return self._has_cancelled_tasks and isinstance(error, sys.modules["asyncio"].CancelledError)
 
     def _send(self) -> None:
@@ -159,6 +163,15 @@ class Interrupter:
     def _schedule_next(self) -> None:
         self._due_at = math.inf if self._is_explicit else now() + REPEAT_AFTER
 
+    def _next_interrupt(self) -> BaseException:
+        """The first one is LockLost, so that the function's own handlers run."""
+        self._schedule_next()
+        if not self._has_interrupted:
+            self._has_interrupted = True
+            return self._lock._error()
+        self._repeat = LockLostInterrupt(f"{self._lock._error()}, and the function has not stopped")
+        return self._repeat
+
     def on_signal(self, frame: FrameType | None) -> None:
         """The signal is repeated while the interrupt is due, so this may leave it for later."""
         if not self._is_due():
@@ -169,10 +182,8 @@ class Interrupter:
                 sys.modules["asyncio"].get_running_loop().call_soon_threadsafe(self._cancel_tasks)
         elif self._greenlet is not None and self._greenlet is not _green.current_greenlet():
             _green.call_in_loop(self._throw)
-        elif _may_raise_in(frame, self._is_explicit):
-            self._schedule_next()
-            self._has_interrupted = True
-            self._lock.check()
+        elif _may_raise_in(frame, self._is_explicit) and self._lock.lost:
+            raise self._next_interrupt()
 
     def _cancel_tasks(self) -> None:
         """Runs in the loop, which may be much later than the signal.
@@ -191,6 +202,4 @@ class Interrupter:
     def _throw(self) -> None:
         """Raises in the function's greenlet while it waits. The signal handler would raise in whichever greenlet is running."""
         if self._is_due() and _may_raise_in(self._greenlet.gr_frame, self._is_explicit) and self._lock.lost:
-            self._schedule_next()
-            self._has_interrupted = True
-            self._greenlet.throw(self._lock._error())
+            self._greenlet.throw(self._next_interrupt())
