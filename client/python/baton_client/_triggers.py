@@ -28,16 +28,21 @@ def _is_aligned(trigger: Any) -> bool:
     return not (trigger.start_date - EPOCH) % trigger.interval
 
 
+def is_floating(trigger: Any) -> bool:
+    """Whether this is an interval whose start looks like a reading of this host's clock, as it does without `start_date`.
+
+    Each host then plans other times, so a firing is named after its period, counted from 1970."""
+    if not isinstance(trigger, IntervalTrigger):
+        return False
+    return bool(trigger.start_date.microsecond or trigger.start_date.second) and not _is_aligned(trigger)
+
+
 def objection(trigger: Any) -> str | None:
     """Says why hosts would disagree on the trigger's firings, and what to do."""
-    if isinstance(trigger, IntervalTrigger):
-        start = trigger.start_date
-        if start.microsecond or (start.second and not _is_aligned(trigger)):
-            return 'its interval counts from when this process added it. Pass start_date="2000-01-01T00:00:00Z", or use a cron trigger'
-    elif isinstance(trigger, DateTrigger):
+    if isinstance(trigger, DateTrigger):
         if trigger.run_date.microsecond:
             return "its run_date comes from this host's clock. Pass a fixed run_date in whole seconds"
-    elif not _is_cron(trigger):
+    elif not isinstance(trigger, IntervalTrigger) and not _is_cron(trigger):
         return "only cron, interval and date triggers, and combinations of cron triggers, are supported. Use one of these"
     return None
 
@@ -106,6 +111,8 @@ def planned_time(trigger: Any, run_time: datetime) -> datetime | None:
     run_time = run_time.astimezone(timezone.utc)
     if isinstance(trigger, DateTrigger):
         return run_time if run_time == trigger.run_date.astimezone(timezone.utc) else None
+    if is_floating(trigger):
+        return run_time
     if isinstance(trigger, IntervalTrigger):
         return _interval_firing(trigger, run_time)
     since = run_time - timedelta(seconds=_most_jitter(trigger))
@@ -131,6 +138,9 @@ def _first_pass(trigger: Any, planned: datetime) -> datetime:
 
 def occurrence(trigger: Any, planned: datetime) -> datetime:
     """The service's name for a firing. It plans the first time that the clock skips at the moment of the change."""
+    if is_floating(trigger):
+        period_start: datetime = planned - (planned - EPOCH) % trigger.interval
+        return period_start
     if not isinstance(trigger, CronTrigger):
         return _first_pass(trigger, planned) if _is_cron(trigger) else planned
     old, new = _offset(trigger, planned - DAY), _offset(trigger, planned)
