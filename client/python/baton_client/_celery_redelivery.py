@@ -30,8 +30,8 @@ def _get(session: Session, path: str) -> Json:
     return response.body
 
 
-def holders_of(session: Session, request: Request) -> list[Json]:
-    return list(_get(session, f"/locks/{request.schedule}").get("holders") or ())
+def holders_of(session: Session, schedule: str) -> list[Json]:
+    return list(_get(session, f"/locks/{schedule}").get("holders") or ())
 
 
 class EarlierRuns:

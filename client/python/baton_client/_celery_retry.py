@@ -3,8 +3,8 @@
 A grant is noted in the headers of the task's message, which Celery copies to the retry. A message without that note is another host's
 copy of the firing, and gets none of the attempts that were added for retries.
 
-A redelivered message doesn't wait for a dead worker's lock, which would use up the task's time limit. It is sent again with a countdown,
-and with a note of the run that it waits for.
+A redelivered message may be the last copy of its task, so it has to outlast the run that holds the lock. Waiting in the worker would use up
+the task's time limit. Instead the message is sent again with a countdown, and with a note of that run, until the run has ended.
 """
 
 from __future__ import annotations
@@ -13,10 +13,11 @@ import contextlib
 import copy
 import inspect
 import sys
-from typing import Any
+from typing import Any, NoReturn
 
 from ._acquire import Acquisition
 from ._celery_redelivery import CeleryRequeue, EarlierRuns, firing_of, holders_of
+from ._celery_result import current_task, is_marked, note_followers, stores_result
 from ._errors import BatonError, Skip, Skipped, Unavailable
 from ._exchange import Json
 from ._lease import Lease
@@ -28,14 +29,14 @@ MAX_NOTES = 16  # a task may take many locks in a loop
 MAX_DECLARED_RETRIES = 1000
 RETRY_WAIT = 60.0  # Task.retry sends its message while the failed attempt still holds the lock
 EXPIRY_DELAY = 2.0  # for the service to record that a lock has expired
+POLL_DELAY = 10.0  # the countdown if the lock's remaining time is unknown
+VISIBILITY_TIMEOUT = 1800.0  # the shortest default of Celery's brokers
 REPLACED = "Replaced by new task"  # the argument of the Ignore that Task.replace raises
 SENT_AGAIN = "baton has sent the task again"
 
 
 def current_delivery() -> Delivery | None:
-    """The Celery task that this thread is running. Does not import Celery."""
-    state = sys.modules.get("celery._state")
-    task = state.get_current_task() if state else None
+    task = current_task()
     return None if task is None else Delivery(task)
 
 
@@ -50,7 +51,7 @@ def _expected_retries(task: Any) -> int:
 
 def _on_publish(headers: Json | None, body: Any, **_: object) -> None:
     """Notes that the running task has sent its own retry. With `throw=False`, no exception shows that."""
-    task = sys.modules["celery._state"].get_current_task()
+    task = current_task()
     fields = body if isinstance(body, dict) else headers or {}  # the body, in version 1 of Celery's protocol
     if task is not None and fields.get("id") == task.request.id and fields.get("retries", 0) > task.request.retries:
         task.request.baton_sent_retry = sys.modules["celery.exceptions"].Retry()
@@ -66,6 +67,10 @@ def _skipped(request: Request, run: Json) -> Skipped:
     """The skip of a redelivered message, because of another run of its firing."""
     code = {"running": "lock_held", "succeeded": "occurrence_done"}.get(run["outcome"], "attempts_exhausted")
     return _skip(request, code, f"{run['holder']} has already started this task")
+
+
+def _time_to_expiry(holder: Json) -> float:
+    return float(holder["remaining_ms"] or 0) / 1000 + EXPIRY_DELAY
 
 
 def _acquire_within(session: Session, request: Request, own_attempts: int | None) -> Lease:
@@ -107,9 +112,11 @@ class Delivery:
 
     def __init__(self, task: Any) -> None:
         self._task, self._message, self._expected_retries = task, task.request, _expected_retries(task)
-        self._is_marked = bool((task.request.delivery_info or {}).get("redelivered"))  # only RabbitMQ and Redis do that
+        self._is_marked = is_marked(task.request)
+        self._names_its_locks = bool(task.request.id) and (task.acks_late or stores_result(task))  # so that a copy can recognize them
         self._grants: list[tuple[str, int]] = vars(task.request).setdefault("baton_grants", [])  # of all locks of this execution
         self._earlier_retry = self._message.get("baton_sent_retry")
+        note_followers(self._message)
         sys.modules["celery.signals"].after_task_publish.connect(_on_publish)  # a repeated call changes nothing
 
     def outcome(self, failure: BaseException | None, is_interrupted: bool) -> tuple[BaseException | None, bool]:
@@ -127,7 +134,7 @@ class Delivery:
         """Like Acquisition.run."""
         key = f"{request.schedule} {request.occurrence}"
         request = copy.copy(request)
-        if self._task.acks_late and self._message.id:  # a retry and a replacement have the same id, but are other messages
+        if self._names_its_locks:  # a retry and a replacement have the same id, but are other messages
             nesting = self._message.get("replaced_task_nesting") or 0
             request.metadata = {"celery_task_id": str(self._message.id)[:128], "retries": self._message.retries, "replaced": nesting}
         own_attempts = (request.timetable or {}).get("max_attempts", 1)
@@ -137,14 +144,21 @@ class Delivery:
         failed = self._notes().get(key) if self._message.retries else None
         if failed or (self._message.retries and request.occurrence is None):
             request.wait = max(request.wait, RETRY_WAIT)
+        elif self._message.retries:  # perhaps by task_retry_on_worker_lost, whose sender never saw the dead process's note
+            self._is_marked = True
         with contextlib.closing(session):
             if failed:
                 self._note(key, failed)  # for the next retry, if this one ends in an outage
+            if not self._grants:
+                self._follow_later_locks(session, request)
             awaited = self._notes().get(self._wait_key(request))
             if request.metadata and (awaited or request.wait or request.standby):  # before the request can wait for this task's own lock
                 with contextlib.suppress(BatonError):
                     self._send_again_if_held(session, request, failed or request.occurrence, trusts_mark=False)
-            lease = self._after_countdown(session, request, awaited) if awaited else None
+            try:
+                lease = self._after_countdown(session, request, awaited) if awaited else None
+            except Unavailable:  # a failure would end the last copy of a task that may still be running
+                self._send_again(self._wait_key(request), POLL_DELAY)
             if lease is None and failed:
                 lease = self._retry_once(session, request, failed)
             elif lease is None:
@@ -158,10 +172,10 @@ class Delivery:
         try:
             return _acquire_within(session, request, own_attempts)
         except Skipped as skipped:
+            if skipped.skip.code == "lock_held" and (self._is_marked or request.metadata):
+                self._send_again_if_held(session, request, request.occurrence, trusts_mark=True)
             if not (self._is_marked or self._task.acks_late) or skipped.skip.code not in ("lock_held", "attempts_exhausted"):
                 raise
-            if skipped.skip.code == "lock_held":
-                self._send_again_if_held(session, request, request.occurrence, trusts_mark=True)
             earlier = EarlierRuns(session, request, request.occurrence)
             runs = earlier.read()
             if runs and earlier.is_lost(runs[0]):
@@ -176,28 +190,60 @@ class Delivery:
         """Ends the task if an earlier delivery may hold the lock. The message returns when a dead worker's lock has expired."""
         if self._message.is_eager or self._message.called_directly:
             return
-        holders = [holder for holder in holders_of(session, request) if (request.schedule, holder["token"]) not in self._grants]
+        holders = [holder for holder in holders_of(session, request.schedule) if (request.schedule, holder["token"]) not in self._grants]
         own = [holder for holder in holders if request.metadata and holder.get("metadata") == request.metadata]
-        if not own and trusts_mark and self._is_marked and not self._grants:  # the mark alone is no reason to repeat guarded work
-            own = holders
         key = self._wait_key(request)
-        if not own or self._notes().get(key, "").startswith(f"{request.schedule} {own[-1]['token']} "):  # it has been renewed, so it is alive
+        if own:
+            holder = own[-1]
+            self._note(f"{key} own", str(holder["token"]))
+        elif holders and trusts_mark and self._is_marked and not self._grants:  # the mark alone is no reason to repeat guarded work
+            holder = holders[-1]
+        else:
             return
-        self._note(key, f"{request.schedule} {own[-1]['token']} {EarlierRuns(session, request, occurrence).firing}")
-        countdown, exceptions = (own[-1]["remaining_ms"] or 0) / 1000 + EXPIRY_DELAY, sys.modules["celery.exceptions"]
+        self._note(key, f"{request.schedule} {holder['token']} {EarlierRuns(session, request, occurrence).firing}")
+        self._send_again(key, _time_to_expiry(holder))
+
+    def _follow_later_locks(self, session: Session, request: Request) -> None:
+        """Ends the task if it waits for a run under another of its locks. Otherwise each countdown would repeat the work before that lock."""
+        for key, note in self._notes().items():
+            schedule = note.partition(" ")[0]
+            is_rolling = not key.startswith(f"{schedule} ")  # the note may be for another host
+            if schedule == request.schedule or is_rolling or not key.endswith(f" countdown {self._message.retries}"):
+                continue
+            try:
+                holders = holders_of(session, schedule)
+            except Unavailable:
+                self._send_again(key, POLL_DELAY)
+            for holder in holders:
+                if note.startswith(f"{schedule} {holder['token']} "):
+                    self._send_again(key, _time_to_expiry(holder))
+
+    def _send_again(self, key: str, delay: float) -> NoReturn:
+        """`key` names the note of the run that the task waits for.
+
+        The broker would duplicate a message whose countdown outlasts the visibility timeout, and would do so in every round."""
+        visibility_timeout = self._task.app.conf.broker_transport_options.get("visibility_timeout") or VISIBILITY_TIMEOUT
+        countdown, exceptions = min(delay, float(visibility_timeout) / 2), sys.modules["celery.exceptions"]
+        note = self._notes()[key]
+        self._note(key, note)  # before Celery 5.3, received headers are not sent again by themselves
         try:
             self._task.signature_from_request(self._message, countdown=countdown, expires=None).apply_async()
         except Exception as error:
             if not self._task.acks_late:
                 raise
-            log.warning("schedule %s: the task could not be sent again, so it goes back to its queue: %s", request.schedule, error)
+            log.warning("schedule %s: the task could not be sent again, so it goes back to its queue: %s", note.split()[0], error)
             raise exceptions.Reject(error, requeue=True) from error
-        log.info("schedule %s: %s has already started this task, which returns in %g s", request.schedule, own[-1]["holder"], countdown)
+        log.info("schedule %s: the task waits for a run that has already started, and returns in %g s", note.split()[0], countdown)
+        self._ignore(SENT_AGAIN)
+
+    def _ignore(self, reason: str) -> NoReturn:
+        """Stores no result, and leaves a chain or chord to the other message."""
         self._message.called_directly = True  # so that `except Exception: self.retry()` only raises, and sends no second copy
-        raise exceptions.Ignore(SENT_AGAIN)  # stores no result, and leaves a chain or chord to the new message
+        raise sys.modules["celery.exceptions"].Ignore(reason)
 
     def _after_countdown(self, session: Session, request: Request, note: str) -> Lease | None:
-        """Skips the task unless the run that it has waited for was lost. Returns None if an ordinary request decides."""
+        """Ends or skips the task unless the run that it has waited for was lost. Returns None if an ordinary request decides."""
+        key = self._wait_key(request)
         schedule, token, firing = note.split(" ", 2)
         if schedule != request.schedule:  # a broadcast queue gives the message to every host
             raise _skip(request, "occurrence_done", f"the task was sent again only for {schedule}")
@@ -206,8 +252,12 @@ class Delivery:
         run = next((run for run in runs if run["token"] == int(token)), None)
         if run is None:  # another firing had the lock
             return None
+        if self._notes().get(f"{key} own") == token and run["outcome"] != "running" and not earlier.is_lost(run):
+            self._ignore("an earlier delivery has run the task")
         if firing:  # another copy may have repeated the run. Without a firing, newer runs belong to other tasks
             run = runs[0]
+        if run["outcome"] == "running":
+            self._send_again(key, POLL_DELAY)
         if not earlier.is_lost(run):
             raise _skipped(request, run)
         return _take_over(session, request, earlier, run) if firing else None

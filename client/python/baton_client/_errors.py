@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
+
+from ._celery_result import passes_result_on
 
 
 class BatonError(Exception):
@@ -70,6 +72,12 @@ class Skip:
 
     def __str__(self) -> str:
         return f"schedule {self.schedule} skipped — {self.detail}"
+
+    def __json__(self) -> dict[str, str | None]:
+        """Celery's JSON encoder calls this. The check is for a task that returns the Skip of a function that it has called."""
+        if passes_result_on():
+            raise TypeError(f"a Skip cannot be the argument of another task: {self}")
+        return asdict(self)
 
 
 class Skipped(Exception):
