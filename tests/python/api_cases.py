@@ -291,6 +291,19 @@ class Sync(Case):
             self.fail("not interrupted again")
         self.assertEqual((api("GET", f"/locks/{self.name}-inner")["held"], signal.getsignal(signal.SIGURG)), (False, signal.SIG_DFL))
 
+    def test_a_loop_that_catches_every_exception_loses_one_item_and_stops(self) -> None:
+        caught = []
+        with self.assertRaisesRegex(baton_client.LockLost, f"{self.name}: the lock was revoked"), client.lock(self.name):
+            for item in range(2):
+                try:
+                    with client.lock(f"{self.name}-{item}"):
+                        if not item:
+                            self.revoke(force=True)
+                        time.sleep(60)
+                except Exception as error:
+                    caught.append(type(error))
+        self.assertEqual((caught, api("GET", f"/locks/{self.name}-1")["held"]), ([baton_client.LockLost], False))
+
     def test_after_max_runtime_the_default_interrupt_waits_until_an_inner_lock_is_lost(self) -> None:
         api("PUT", f"/schedules/{self.name}", safety_margin_ms=0)
         with client.lock(f"{self.name}-outer"), self.assertRaises(baton_client.LockLost), client.lock(self.name, ttl=3, max_runtime=0.01) as lock:
@@ -636,8 +649,7 @@ class Scheduler(Case):
     def test_start_refuses_what_hosts_would_name_differently(self):
         for advice, trigger, options in (
             ("id=", "cron", {"id": None, "hour": 3}),
-            ("start_date=", "interval", {"minutes": 5, "start_date": "2026-01-01 10:00:07"}),
-            ("start_date=", "interval", {"minutes": 5}),
+            ("id=", "interval", {"id": None, "minutes": 5}),
             ("run_date", "date", {"run_date": datetime(2100, 1, 1, microsecond=5)}),
         ):
             job = self.add(trigger, **options)
@@ -650,6 +662,28 @@ class Scheduler(Case):
             self.add("cron", year=2100, id=None)
         self.add("cron", second="*", id=None)
         self.assertIsInstance(self.events.get(timeout=60).exception, self.refused)
+
+    def test_an_interval_without_a_start_runs_once_in_each_period_since_1970(self) -> None:
+        self.scheduler.start()
+        period = datetime.fromtimestamp((time.time() // 25200 - 2) * 25200, timezone.utc)
+        results = []
+        for hours in (1, 6.9, 7):  # as on three hosts
+            self.add("interval", hours=7, coalesce=False, next_run_time=period + timedelta(hours=hours), end_date=period + timedelta(hours=7.5))
+            results.append(self.events.get(timeout=60).retval)
+            self.until(lambda: not self.scheduler.get_jobs())
+        names = [f"{start:%Y-%m-%dT%H:%M:%SZ}" for start in (period, period + timedelta(hours=7))]
+        self.assertEqual((results[0], results[1].code, results[2]), (names[0], "occurrence_done", names[1]))
+
+    def test_a_rolling_interval_without_a_start_has_no_timetable_and_waits_for_one_interval(self) -> None:
+        from baton_client.apscheduler import ThreadPoolExecutor
+
+        executor = ThreadPoolExecutor(baton_client.Client(holder="db-1", timeout=60), each_host=True)
+        job = self.add("interval", hours=7)
+        run_time = job.trigger.start_date
+        with unittest.mock.patch("baton_client._guard.Acquisition", side_effect=KeyError) as acquisition:
+            self.assertRaises(KeyError, executor._guarded(job, run_time))
+        request = acquisition.call_args.args[1]
+        self.assertEqual((request.timetable, round(request.window_end - run_time.timestamp())), (None, 7 * 3600 - 1))
 
     def test_an_unplanned_run_is_refused(self):
         self.add("cron", year=2100, next_run_time=datetime.now(timezone.utc))
@@ -896,7 +930,7 @@ class Celery(Case):
         from celery.app.trace import build_tracer
 
         traced = build_tracer(task.name, task, eager=True, propagate=True, app=self.app)
-        result = traced(self.name, (), {}, {"id": "message", "delivery_info": {}, **request})
+        result = traced(request.get("id", "message"), (), {}, {"id": "message", "delivery_info": {}, **request})
         return result.info.retval if result.info else result.retval
 
     def redeliver(self, task, **request):
@@ -974,7 +1008,7 @@ class Celery(Case):
 
     def test_without_a_mark_only_the_same_message_or_a_lost_run_counts(self) -> None:
         grant, task = self.hold(0), self.task(0, acks_late=True)
-        for other in ({"id": "other"}, {"retries": 1}, {"replaced_task_nesting": 1}):
+        for other in ({"id": "other"}, {"replaced_task_nesting": 1}):
             self.assertEqual(self.deliver(task, **other).code, "lock_held")
         self.assert_sent_again(self.deliver(task))
         self.die(grant)
@@ -1037,14 +1071,101 @@ class Celery(Case):
         self.assertRaises(SystemExit, self.guard(sys.exit), signal.SIGTERM - 256)
         self.assertEqual((self.redeliver(self.task(0)), self.state()), (None, "succeeded"))
 
-    def test_a_redelivery_is_skipped_if_the_first_run_continues_or_ends(self) -> None:
-        for outcome, code in (("succeeded", "occurrence_done"), ("failed", "attempts_exhausted")):
+    def test_a_redelivery_follows_a_run_to_its_end_and_is_skipped_only_for_another_task(self) -> None:
+        for retries, outcome, end in ((0, "succeeded", "Ignore"), (0, "failed", "Ignore"), (None, "succeeded", "Skip"), (None, "failed", "Skip")):
             self.setUp()
-            grant, task = self.hold(0, timetable=None, occurrence=None), self.task(0, client.lock(self.name), acks_late=True)
-            self.assert_sent_again(self.redeliver(task))
-            self.assertEqual(self.come_back(task, delivery_info={"redelivered": True}).code, "lock_held")
+            grant, task = self.hold(retries, timetable=None, occurrence=None), self.task(0, client.lock(self.name), acks_late=True)
+            for deliver in (self.redeliver, self.come_back, self.come_back):
+                self.assert_sent_again(deliver(task))
             self.release(grant, outcome)
-            self.assertEqual((self.come_back(task).code, self.calls, len(self.sent)), (code, [], 1))
+            self.assertEqual((type(self.come_back(task)).__name__, self.calls, len(self.sent)), (end, [], 3))
+
+    def test_a_redelivery_outlasts_renewals_and_an_outage_within_the_visibility_timeout(self) -> None:
+        self.app.conf.broker_transport_options = {"visibility_timeout": 2}
+        grant, task = self.hold(0), self.task(0, acks_late=True)
+        self.assert_sent_again(self.redeliver(task))
+        self.assert_sent_again(self.come_back(task))
+        with unittest.mock.patch("baton_client._session.Session.call", side_effect=baton_client.Unavailable("down")):
+            self.assert_sent_again(self.come_back(task))
+        self.assertLessEqual(datetime.fromisoformat(self.sent[-1]["headers"]["eta"]).timestamp(), time.time() + 1)
+        self.die(grant)
+        self.assertEqual((self.come_back(task), len(self.sent), self.state()), (None, 3, "succeeded"))
+
+    def test_a_countdown_does_not_repeat_the_work_under_an_earlier_lock(self) -> None:
+        @self.app.task(name=self.name, shared=False, acks_late=True)
+        def task():
+            client.lock(f"{self.name}-first")(self.calls.append)("first")
+            self.guard(self.calls.append)("second")
+
+        grant = self.hold(0)
+        for deliver in (self.redeliver, self.come_back, self.come_back):
+            self.assert_sent_again(deliver(task))
+        self.die(grant)
+        self.assertEqual((self.come_back(task), self.calls), (None, ["first", "first", "second"]))
+
+    def test_a_retry_without_a_note_repeats_the_run_of_a_dead_process(self) -> None:
+        """Such is the retry of task_retry_on_worker_lost."""
+        for acks_late, is_held in itertools.product((False, True), repeat=2):
+            self.setUp()
+            grant, task = self.hold(0 if acks_late else None), self.task(0, acks_late=acks_late)
+            if is_held:
+                self.assert_sent_again(self.deliver(task, retries=1))
+            self.die(grant)
+            result = self.come_back(task) if is_held else self.deliver(task, retries=1)
+            self.assertEqual((result, self.calls), (None, [grant["occurrence"]]))
+
+    def storing_task(self):
+        self.app.conf.result_backend = "cache+memory://"
+        return self.task(0, store_eager_result=True)
+
+    def following(self):
+        @self.app.task(name="following", shared=False)
+        def task(*_):
+            pass
+
+        return task
+
+    def stored(self, task_id: str) -> tuple[str, object]:
+        result = self.app.AsyncResult(task_id)
+        return result.state, result.result
+
+    def test_a_skip_is_stored_but_replaces_no_result_of_its_own_task(self) -> None:
+        task, first, second = self.storing_task(), f"{self.name}-first", f"{self.name}-second"
+        grant = self.hold(metadata={"celery_task_id": first, "retries": 0, "replaced": 0})
+        self.assert_sent_again(self.deliver(task, id=first))  # a stored success would be final
+        self.release(grant, "failed")
+        self.app.backend.mark_as_failure(first, OSError())
+        for task_id in (first, second):
+            self.deliver(task, id=task_id)
+        self.assertEqual((self.stored(first)[0], self.stored(second)[0], self.stored(second)[1]["code"]), ("FAILURE", "SUCCESS", "attempts_exhausted"))
+
+    def test_a_skip_is_no_argument_of_another_task(self) -> None:
+        from celery import chain, chord, group
+
+        self.app.conf.task_serializer = "pickle"  # which could send a Skip
+        task, following = self.storing_task(), self.following()
+        self.guard(int)()
+        links = [following.s(), group(following.si(), following.s()), chain(following.s(), following.si()), chord([following.s()], following.si())]
+        self.deliver(task, id=self.name, callbacks=links, chain=[following.s().set(task_id=f"{self.name}-next")])
+        self.assertEqual((self.sent, self.stored(self.name)[0], self.stored(f"{self.name}-next")[0]), ([], "SUCCESS", "REVOKED"))
+        self.deliver(task, id=f"{self.name}-part", chord=following.s())
+        self.assertEqual(self.stored(f"{self.name}-part")[0], "REVOKED")
+        self.deliver(task, id=f"{self.name}-last", callbacks=[following.s(), following.si(1)], chain=[group(following.si(2))])
+        self.assertEqual([tuple(message["body"][0]) for message in self.sent], [(1,), (2,)])
+
+    def test_a_task_that_calls_a_skipped_function_continues_its_chain_unless_it_returns_the_skip(self) -> None:
+        from kombu.exceptions import EncodeError
+
+        @self.app.task(name=self.name, shared=False)
+        def task():
+            skip = self.guard(int)()
+            return skip if self.sent else "own"
+
+        self.guard(int)()
+        following = self.following()
+        self.deliver(task, chain=[following.s()])
+        self.assertEqual([tuple(message["body"][0]) for message in self.sent], [("own",)])
+        self.assertRaises(EncodeError, self.deliver, task, chain=[following.s()])
 
     def test_a_replaced_task_has_succeeded(self) -> None:
         @self.app.task(name=self.name, shared=False, bind=True)

@@ -28,7 +28,7 @@ def test_the_apscheduler_executor():
     run_cases("Scheduler")
 
 
-@marks.takes(20)
+@marks.takes(30)
 def test_celery_retries_and_schedules():
     run_cases("Celery")
 

@@ -65,7 +65,9 @@ with contextlib.suppress(baton_client.LockLost), client.lock(name):
         emit("waiting")
         time.sleep(600)
     while True:
-        pass  # the event loop gets no turn
+        with contextlib.suppress(Exception):
+            while True:
+                pass  # the event loop gets no turn
 emit("stopped")
 """
 
