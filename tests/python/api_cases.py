@@ -304,6 +304,17 @@ class Sync(Case):
                     caught.append(type(error))
         self.assertEqual((caught, api("GET", f"/locks/{self.name}-1")["held"]), ([baton_client.LockLost], False))
 
+    def test_the_caller_gets_lock_lost_for_any_repeat_of_the_interrupt(self) -> None:
+        with self.assertRaises(baton_client.LockLost), client.lock(self.name):
+            with self.assertRaises(baton_client.LockLost):
+                self.revoke(force=True)
+                time.sleep(60)
+            try:
+                time.sleep(60)
+            finally:
+                with self.assertRaisesRegex(BaseException, "has not stopped"):
+                    time.sleep(60)
+
     def test_after_max_runtime_the_default_interrupt_waits_until_an_inner_lock_is_lost(self) -> None:
         api("PUT", f"/schedules/{self.name}", safety_margin_ms=0)
         with client.lock(f"{self.name}-outer"), self.assertRaises(baton_client.LockLost), client.lock(self.name, ttl=3, max_runtime=0.01) as lock:
@@ -673,6 +684,16 @@ class Scheduler(Case):
             self.until(lambda: not self.scheduler.get_jobs())
         names = [f"{start:%Y-%m-%dT%H:%M:%SZ}" for start in (period, period + timedelta(hours=7))]
         self.assertEqual((results[0], results[1].code, results[2]), (names[0], "occurrence_done", names[1]))
+
+    def test_an_interval_without_a_start_runs_without_the_executors_attempts(self) -> None:
+        from baton_client.apscheduler import ThreadPoolExecutor
+
+        self.scheduler.add_executor(ThreadPoolExecutor(client, attempts=3, retry_delay=1), "retrying")
+        self.scheduler.start()
+        with self.assertLogs("apscheduler.executors.retrying", "WARNING") as logs:
+            self.add("interval", days=400, next_run_time=datetime.now(timezone.utc), executor="retrying")
+        self.assertIn("start_date", logs.output[0])
+        self.assertEqual((self.events.get(timeout=60).exception, self.runs("outcome")), (None, [("succeeded",)]))
 
     def test_a_rolling_interval_without_a_start_has_no_timetable_and_waits_for_one_interval(self) -> None:
         from baton_client.apscheduler import ThreadPoolExecutor
@@ -1139,6 +1160,25 @@ class Celery(Case):
             self.deliver(task, id=task_id)
         self.assertEqual((self.stored(first)[0], self.stored(second)[0], self.stored(second)[1]["code"]), ("FAILURE", "SUCCESS", "attempts_exhausted"))
 
+    def test_any_serializer_stores_a_skip(self) -> None:
+        self.guard(int)()
+        for serializer, kind in (("json", dict), ("yaml", dict), ("pickle", baton_client.Skip)):
+            self.app = type(self.app)(broker="memory://")
+            self.app.conf.update(result_serializer=serializer, accept_content=[serializer])
+            self.deliver(self.storing_task(), id=f"{self.name}-{serializer}")
+            state, result = self.stored(f"{self.name}-{serializer}")
+            self.assertEqual((state, type(result)), ("SUCCESS", kind))
+
+    def test_a_skip_revokes_every_task_in_the_rest_of_its_chain(self) -> None:
+        from celery import chord, group
+
+        task, following = self.storing_task(), self.following()
+        ids = [f"{self.name}-{number}" for number in range(3)]
+        first, second, body = (following.s().set(task_id=task_id) for task_id in ids)
+        self.guard(int)()
+        self.deliver(task, id=self.name, chain=[chord([second], body).set(task_id="chord"), group([first]).set(task_id="group")])
+        self.assertEqual([self.stored(task_id)[0] for task_id in (self.name, *ids)], ["SUCCESS", "REVOKED", "REVOKED", "REVOKED"])
+
     def test_a_skip_is_no_argument_of_another_task(self) -> None:
         from celery import chain, chord, group
 
@@ -1158,14 +1198,17 @@ class Celery(Case):
 
         @self.app.task(name=self.name, shared=False)
         def task():
-            skip = self.guard(int)()
+            skip = helper()
             return skip if self.sent else "own"
 
         self.guard(int)()
-        following = self.following()
+        following, helper = self.following(), self.guard(int)
         self.deliver(task, chain=[following.s()])
         self.assertEqual([tuple(message["body"][0]) for message in self.sent], [("own",)])
-        self.assertRaises(EncodeError, self.deliver, task, chain=[following.s()])
+        helpers = helper, self.app.task(name="helper", shared=False)(helper)
+        for helper, serializer in itertools.product(helpers, ("json", "pickle")):
+            with self.subTest(helper=helper, serializer=serializer):
+                self.assertRaises(EncodeError, self.deliver, task, chain=[following.s().set(serializer=serializer)])
 
     def test_a_replaced_task_has_succeeded(self) -> None:
         @self.app.task(name=self.name, shared=False, bind=True)

@@ -116,7 +116,7 @@ class Delivery:
         self._names_its_locks = bool(task.request.id) and (task.acks_late or stores_result(task))  # so that a copy can recognize them
         self._grants: list[tuple[str, int]] = vars(task.request).setdefault("baton_grants", [])  # of all locks of this execution
         self._earlier_retry = self._message.get("baton_sent_retry")
-        note_followers(self._message)
+        note_followers()
         sys.modules["celery.signals"].after_task_publish.connect(_on_publish)  # a repeated call changes nothing
 
     def outcome(self, failure: BaseException | None, is_interrupted: bool) -> tuple[BaseException | None, bool]:

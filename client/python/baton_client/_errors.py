@@ -73,11 +73,13 @@ class Skip:
     def __str__(self) -> str:
         return f"schedule {self.schedule} skipped — {self.detail}"
 
-    def __json__(self) -> dict[str, str | None]:
-        """Celery's JSON encoder calls this. The check is for a task that returns the Skip of a function that it has called."""
+    def __getstate__(self) -> dict[str, str | None]:
+        """For pickle, and for Celery's JSON encoder. The check is for a task that returns the Skip of a function that it has called."""
         if passes_result_on():
             raise TypeError(f"a Skip cannot be the argument of another task: {self}")
         return asdict(self)
+
+    __json__ = __getstate__
 
 
 class Skipped(Exception):

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Any, TypeVar, overload
 
 from . import _green, _interrupt
 from ._acquire import Acquisition
-from ._celery_result import end_skipped_task
+from ._celery_result import skip_result
 from ._celery_retry import Delivery, current_delivery
 from ._config import Config
 from ._deferred import finished, finished_async
@@ -201,8 +201,7 @@ class Guard:
             except Skipped as skipped:
                 if lock is not None:  # the skip of another lock, inside the function
                     raise
-                end_skipped_task(function, str(skipped.skip))
-                return skipped.skip
+                return skip_result(function, skipped.skip)
 
         async def guarded_async(*args: Any, **kwargs: Any) -> Any:
             lock = None
@@ -212,7 +211,6 @@ class Guard:
             except Skipped as skipped:
                 if lock is not None:
                     raise
-                end_skipped_task(function, str(skipped.skip))
-                return skipped.skip
+                return skip_result(function, skipped.skip)
 
         return functools.wraps(function)(guarded_async if inspect.iscoroutinefunction(function) else guarded)

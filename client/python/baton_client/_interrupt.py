@@ -169,7 +169,7 @@ class Interrupter:
         if not self._has_interrupted:
             self._has_interrupted = True
             return self._lock._error()
-        self._repeat = LockLostInterrupt(f"{self._lock._error()}, and the function has not stopped")
+        self._repeat = self._repeat or LockLostInterrupt(f"{self._lock._error()}, and the function has not stopped")
         return self._repeat
 
     def on_signal(self, frame: FrameType | None) -> None:

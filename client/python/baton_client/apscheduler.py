@@ -32,6 +32,7 @@ __all__ = ["AsyncIOExecutor", "JobRefused", "ThreadPoolExecutor"]
 
 GENERATED_ID = re.compile(r"[0-9a-f]{12}4[0-9a-f]{3}[89ab][0-9a-f]{15}")  # uuid4().hex
 SHARED_ID = 'Two job stores have the id "%s". The jobs share a lock and a timetable, so one is skipped while the other runs. Change one id'
+NO_RETRIES = 'Job "%s" runs without attempts and retry_delay, because its interval has no common start. Pass start_date="1970-01-01T00:00:00Z"'
 JOB_CHANGES = events.EVENT_JOB_ADDED | events.EVENT_JOB_MODIFIED | events.EVENT_JOB_REMOVED
 STORE_CHANGES = events.EVENT_SCHEDULER_STARTED | events.EVENT_JOBSTORE_ADDED | events.EVENT_JOBSTORE_REMOVED | events.EVENT_ALL_JOBS_REMOVED
 
@@ -74,6 +75,7 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
         self._guard = functools.partial(self._client.lock, ttl=ttl, max_runtime=max_runtime, kill=kill, report_output=report_output, each_host=each_host)
         self._guard(prefix + "x", every=1, attempts=attempts, retry_delay=retry_delay)  # rejects bad options now
         self._prefix, self._timetables, self._attempts, self._retry_delay = prefix, timetables, attempts, retry_delay
+        self._wants_retries = (attempts or 1) > 1 or bool(retry_delay)
         self._max_workers = max_workers
 
     def start(self, scheduler: Any, alias: str) -> None:
@@ -110,6 +112,8 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
         """Applications have always started with these, so they must not raise."""
         if sum(job.id in jobs for jobs in list(self._stores.values())) > 1:
             self._logger.warning(SHARED_ID, job.id)
+        if self._wants_retries and _triggers.is_floating(job.trigger):
+            self._logger.warning(NO_RETRIES, job.id)
         if iscoroutinefunction_partial(job.func) and not isinstance(self, AsyncIOExecutor):
             self._logger.error("%s", _refusal(job, "a coroutine needs baton_client.apscheduler.AsyncIOExecutor"))
 
@@ -118,7 +122,7 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
             raise _refusal(job, 'its id is random, so each host would lock another name. Pass id="a-fixed-name" to add_job')
         if reason := _triggers.objection(job.trigger):
             raise _refusal(job, reason)
-        if ((self._attempts or 1) > 1 or self._retry_delay) and not self._timetable(job):
+        if self._wants_retries and not self._timetable(job) and not _triggers.is_floating(job.trigger):
             raise _refusal(job, "attempts and retry_delay need a trigger that can be declared as a timetable. Use a plain cron trigger")
         try:
             self._guard(self._prefix + job.id)
