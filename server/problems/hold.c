@@ -81,12 +81,16 @@ static void set_ending_alternative(struct advice *advice, const struct hold *hol
                            action_to_end(hold));
 }
 
-/* Chooses the alternative for a job that has a hold. `usual` is the advice that the job would get without the hold. A
- * forced trigger is preferred to ending a pause, because it leaves the other jobs paused. */
+/* Chooses the alternative for a job that has a hold. `usual` is the advice that the job would get without the hold.
+ *
+ * If the hold is on one host, an alternative that goes on without that host stays: an absent host would not run the job
+ * even without the hold, and the other hosts wait for a failed one in spite of the hold. Otherwise a forced trigger is
+ * preferred to ending a pause, because it leaves the other jobs paused. */
 static void choose_alternative(struct advice *advice, const struct hold *hold, const struct advice *usual)
 {
     bool has_alternative = usual->purpose != nullptr;
-    if (hold->is_host_away && has_alternative) { /* an absent host would not run the job even without the hold */
+    bool frees_other_hosts = slice_is_present(hold->host) && usual->alternative.halt;
+    if (has_alternative && (hold->is_host_away || frees_other_hosts)) {
         advice_set_alternative(advice, usual->purpose, usual->alternative);
     } else if (usual->has_action && action_can_be_forced(&usual->action, hold)) {
         set_forced_alternative(advice, "To run only this job in spite of the pause", usual->action);
