@@ -170,7 +170,8 @@ def test_schedule_rm_resets_what_schedule_set_gave_without_enforced():
     equal(client.done("schedule", "rm", job), "", "rm without a policy")
     stored = timetable(leader, job).json
     equal([stored[key] for key in ("cron", "window_ms", "max_attempts")], ["0 3 1 1 *", None, 1], "after rm")
-    equal(client.refused("schedule", "rm", job), f"there is no policy for schedule {job}", "nothing is left to reset")
+    hint = "to remove its timetable, add --timetable, or --purge to remove its history too"
+    equal(client.refused("schedule", "rm", job), f"there is no policy for schedule {job}: {hint}", "nothing is left to reset")
 
 
 def test_a_rolling_job_is_enforced_with_the_timetable_of_its_hosts():

@@ -51,7 +51,8 @@ void request_report_error(struct request *request, const struct baton_result *re
 {
     char text[4096];
     if (request_is_not_found(result) && request->what != nullptr) {
-        (void)snprintf(text, sizeof text, "there is no %s %s", request->what, request->arguments.list[0]);
+        (void)snprintf(text, sizeof text, "there is no %s %s%s", request->what, request->arguments.list[0],
+                       request->hint != nullptr ? request->hint : "");
     } else if (strcmp(result->code, "firing_open") == 0) {
         (void)snprintf(text, sizeof text, "this firing, or a rerun of it, is still open: wait, or use baton stop %s",
                        request->arguments.list[0]);

@@ -29,9 +29,10 @@ struct request {
     /* What the first argument names, such as "freeze", so that a 404 can be reported as "there is no freeze NAME". If
      * NULL, the service's own message is printed. */
     const char *what;
-    int code;       /* the exit code of the first failure; 0 while there is none */
-    bool names_job; /* the first argument is a job; if it is unknown, the error suggests similar names */
-    bool has_begun; /* JSON output has begun, so an error response can't be printed as JSON too */
+    const char *hint; /* appended to that message; may be NULL */
+    int code;         /* the exit code of the first failure; 0 while there is none */
+    bool names_job;   /* the first argument is a job; if it is unknown, the error suggests similar names */
+    bool has_begun;   /* JSON output has begun, so an error response can't be printed as JSON too */
     /* The values of --actor and --reason. Both are NULL unless `records_actor` is set. */
     const char *actor;
     const char *reason;

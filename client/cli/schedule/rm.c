@@ -88,10 +88,21 @@ static bool is_set_by_admin(const json_t *timetable)
            !json_is_string(json_object_get(json_object_get(timetable, "constraints"), "job"));
 }
 
+static bool has_participants(struct request *request, const char *job)
+{
+    json_t *participants = rolling_participants(request, job);
+    bool has_any = json_array_size(participants) > 0;
+    json_decref(participants);
+    return has_any;
+}
+
 /* Removes the job's policy, and what an admin has set in its timetable. Having one of the two is enough. */
 static void remove_rules(struct request *request, const char *job)
 {
     json_t *timetable = request_try(request, "GET", request_path("/schedules/", job, "/timetable"));
+    if (request->code == 0 && (timetable != nullptr || has_participants(request, job))) {
+        request->hint = ": to remove its timetable, add --timetable, or --purge to remove its history too";
+    }
     if (is_set_by_admin(timetable)) {
         json_t *policy = request_try(request, "DELETE", request_path("/schedules/", job, ""));
         json_t *ended = request->code == 0 ? timetable_reset(request, job, timetable) : nullptr;
