@@ -350,6 +350,7 @@ struct job_status {
      * but drained. Zeroed if neither is found. */
     struct job_host absent_host;
     struct freeze_view absent_host_drain;
+    bool has_only_forgotten_hosts; /* the state is `no_host`, and no agent lists the job, not even one that is down */
     size_t n_planned_pauses;
     const struct planned_pause *planned_pauses[LIMIT_JOB_PLANNED_PAUSES]; /* earliest first */
     struct job_notes notes;

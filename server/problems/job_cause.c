@@ -295,7 +295,8 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
         }
         return "frozen";
     case CAUSE_NO_HOST:
-        buffer_printf(text, "No host that has this job is up and undrained.");
+        buffer_printf(text, job->has_only_forgotten_hosts ? "No host has this job any more."
+                                                          : "No host that has this job is up and undrained.");
         return "no_host";
     case CAUSE_HOST_DOWN:
         buffer_printf(text, "It holds its lock on %.*s, whose agent is down.", SLICE_PRINT(cause->holder));

@@ -176,6 +176,20 @@ static void advise_look_at_hosts(struct advice *advice, const struct job_status 
     advice_set(advice, (struct advised_action){ADVISE_HOSTS, .prefix = job->id});
 }
 
+static bool hosts_are_forgotten(const struct job_status *job)
+{
+    return job->has_only_forgotten_hosts;
+}
+
+/* The removal is only the alternative, because the job may have been meant to move to another host. It is a purge,
+ * since a job that loses only its timetable remains a job if it has a policy or a halt. */
+static void advise_for_forgotten_hosts(struct advice *advice, const struct job_status *job)
+{
+    advise_look_at_hosts(advice, job);
+    advice_set_alternative(advice, "If it is no longer needed, to remove it with its history",
+                           (struct advised_action){ADVISE_SCHEDULE_RM, .job = job->id, .purge = true});
+}
+
 /* ---- stuck runs ---- */
 
 /* The action that revokes the stuck run's lock. It includes the fencing token, so that it can't revoke a later run. */
@@ -371,6 +385,7 @@ const struct rule job_host_rules[] = {
     {"halt that is safe to waive", ANY_STATE, halt_is_safe_to_waive, advise_waiver_of_halt},
     {"halt without an agent", ANY_STATE, is_halted, advise_look_at_halt},
 
+    {"hosts are forgotten", ANY_STATE, hosts_are_forgotten, advise_for_forgotten_hosts},
     {"no host can start", ANY_STATE, no_host_can_start, advise_look_at_hosts},
     {"drained host is missing", ANY_STATE, drained_host_is_missing, advise_start_of_drained_host},
 

@@ -316,6 +316,17 @@ static struct job_host find_absent_host(struct lock_table *table, const struct j
     return absent;
 }
 
+static bool hosts_have_agent(struct lock_table *table, const struct job_summary *summary)
+{
+    struct job_host hosts[STATUS_DETAILS];
+    for (size_t i = status_job_hosts(table, summary, hosts); i-- > 0;) {
+        if (hosts[i].has_agent) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void describe_overdue(const struct lock_table *table, const struct job_summary *summary,
                              struct job_status *status)
 {
@@ -401,6 +412,7 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
     status->absent_host = status->state == JOB_NO_HOST ? find_absent_host(table, summary) : (struct job_host){0};
     status->absent_host_drain =
         status->absent_host.is_drained ? host_find_drain(table, status->absent_host.name) : (struct freeze_view){0};
+    status->has_only_forgotten_hosts = status->state == JOB_NO_HOST && !hosts_have_agent(table, summary);
     status->n_planned_pauses = planned_pauses_list(table, status->id, summary->is_rolling, status->planned_pauses);
     status->ack = job_find_ack(&derivation, summary, status);
     return true;

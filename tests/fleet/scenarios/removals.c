@@ -53,6 +53,27 @@ SCENARIO(jobs_that_leave_their_last_host_are_one_message_and_notes_until_an_admi
     expect_int(webhook_attempts(), 1);
 }
 
+SCENARIO(a_job_that_only_a_forgotten_host_had_offers_its_removal)
+{
+    struct agent *agent = agent_start("web-1", "jobs: [" JOB("plain") ROLLING("rolling") FAILING("watched") "]");
+    baton_ok("schedule set watched --expected-every 1m");
+    advance_to("03:02");
+    agent_stop(agent);
+    advance_to("03:05");
+    expect_json(http("GET /status/plain"), "{'state': 'no_host', 'alternative': null}");
+    baton_ok("host rm web-1");
+    expect_contains(errors_of(baton("schedule rm plain")), "add --timetable");
+    expect_contains(errors_of(baton("schedule rm rolling")), "add --timetable");
+    const char *jobs[] = {"plain", "rolling", "watched"};
+    for (size_t i = 0; i < _Countof(jobs); i++) {
+        const char *status = output_of(baton("status %s", jobs[i]));
+        expect_contains(status, format("next command\tbaton hosts --prefix %s\n", jobs[i]));
+        expect_contains(status, format("with its history: baton schedule rm %s --purge\n", jobs[i]));
+        baton_ok("schedule rm %s --purge", jobs[i]);
+    }
+    baton_ok("status --strict");
+}
+
 SCENARIO(a_job_that_never_ran_and_is_gone_after_a_restart_is_a_note_for_a_week)
 {
     struct agent *agent = agent_start("web-1", JOBS(JOB("backup")));

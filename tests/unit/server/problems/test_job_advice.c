@@ -152,6 +152,10 @@ static const struct row rows[] = {
      "baton resume j --halt",
      {A_HALTS(EXIT_CODE), .has_timetable = true, .cause.retry.has_stage = true}},
 
+    {"hosts are forgotten",
+     "baton hosts --prefix j",
+     "baton schedule rm j --purge",
+     {.state = JOB_NO_HOST, .has_only_forgotten_hosts = true}},
     {"no host can start", "baton hosts --prefix j", nullptr, {.state = JOB_NO_HOST}},
     {"drained host is missing", "baton hosts a", "baton host rm a", {A_IS_DOWN, A_IS_DRAINED}},
 
