@@ -35,6 +35,7 @@ def test_a_lock_from_acquire_to_release():
     equal((len(listed["locks"]), listed["next"]), (1, None), "the list as JSON")
     shown = dict(columns_of(client.done("show", schedule)))
     equal((shown["schedule"], shown["lock"], shown["waiting"], shown["frozen"]), (schedule, "held", "0", "no"), "show")
+    equal(shown["slots"], "1", "the slots without a policy")
     check(shown["holder"].startswith(f"host-a, token {token}, "), f"the holder: {shown}")
     equal(client.done("release", schedule, token, "--exit-code", "0"), "", "release prints")
     equal(dict(columns_of(client.done("show", schedule)))["lock"], "free", "the lock after release")
@@ -163,6 +164,7 @@ def test_schedules():
     wanted = f"schedule\t{schedule}\nestimate\t45m\nmargin\t5m\nlongest ttl\t4h\nleast gap\t90s\nslots\t3\n"
     wanted += f"group\t{group}\nattempts\t2\nexpected every\t1d\ndescription\tdumps\\tall \\x1b[31m\n"
     equal(out, wanted, "schedule set")
+    equal(dict(columns_of(client.done("show", schedule)))["slots"], "3", "the slots that show prints")
     got = client.json("schedule", "get", schedule)
     equal(got, leader.request("GET", f"/schedules/{schedule}").json, "schedule get")
     equal((got["estimated_duration_ms"], got["description"]), (2700000, "dumps\tall \x1b[31m"), "what was set")

@@ -81,18 +81,36 @@ static void last_run_print(struct request *request, struct table *table, json_t 
     line(table, colour, "last run", text);
 }
 
+static void number_line(struct table *table, const char *title, json_int_t number)
+{
+    char text[32];
+    (void)snprintf(text, sizeof text, "%" JSON_INTEGER_FORMAT, number);
+    line(table, TABLE_PLAIN, title, text);
+}
+
+/* Returns how many holders the lock can have at once. An error sets `request->code`. */
+static json_int_t slots_read(struct request *request, const char *id)
+{
+    json_t *policy = request_try(request, "GET", request_path("/schedules/", id, ""));
+    json_int_t slots = policy != nullptr ? field_number(policy, "slots") : 1;
+    json_decref(policy);
+    return slots;
+}
+
 static void status_print(struct request *request, const json_t *status)
 {
+    json_int_t slots = slots_read(request, request->arguments.list[0]);
+    if (request->code != 0) {
+        return;
+    }
     struct table *table = show_record_open(&request->output);
     bool held = json_is_true(json_object_get(status, "held"));
     bool frozen = json_is_true(json_object_get(status, "frozen"));
-    char waiting[32];
-    (void)snprintf(waiting, sizeof waiting, "%" JSON_INTEGER_FORMAT,
-                   json_integer_value(json_object_get(status, "waiting")));
     line(table, TABLE_PLAIN, "schedule", json_string_value(json_object_get(status, "schedule_id")));
     line(table, held ? TABLE_NOTABLE : TABLE_GOOD, "lock", held ? "held" : "free");
     line(table, frozen ? TABLE_BAD : TABLE_PLAIN, "frozen", frozen ? "yes" : "no");
-    line(table, TABLE_PLAIN, "waiting", waiting);
+    number_line(table, "waiting", field_number(status, "waiting"));
+    number_line(table, "slots", slots);
     holders_print(request, table, json_object_get(status, "holders"));
     last_run_print(request, table, json_object_get(status, "last_run"));
     table_close(table);
@@ -114,7 +132,7 @@ int command_show(int argc, char **argv)
     struct request request;
     const struct usage usage = {.name = "show",
                                 .arguments = "JOB",
-                                .about = "Shows who has a lock, its number of waiters and its last run.",
+                                .about = "Shows who has a lock, its numbers of waiters and slots, and its last run.",
                                 .example = "baton show nightly"};
     if (request_open(&request, &usage, argc, argv)) {
         json_t *status =
