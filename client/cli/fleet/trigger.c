@@ -298,7 +298,7 @@ int fleet_trigger(int argc, char **argv)
         {"remaining", 0, nullptr, "run only the hosts that have not succeeded in the newest round",
          .flag = &trigger.is_for_remaining},
         {"seen", 0, "N",
-         "do nothing if the job is running, or has succeeded or been triggered since\nbaton status printed this number",
+         "do nothing if the job is running, or has a success or a waiting trigger\nsince baton status printed this number",
          .number = &trigger.seen},
         {"force", 0, nullptr, "run although the job is paused; halts, drains and slots still apply",
          .flag = &trigger.is_forced},
