@@ -28,6 +28,10 @@
  * The limit is enough for a long first backup, and still reports a hang on the same day. */
 #define STATUS_FIRST_RUN_MS (11 * 3600000LL)
 
+/* Earlier successes may have had nothing to do. So a limit that is guessed from them is at least this long, unless the
+ * job's next planned firing comes sooner. */
+#define STATUS_LEAST_GUESS_MS 3600000LL
+
 /* A job has the first of these states that applies. */
 enum job_state { JOB_PAUSED, JOB_NO_HOST, JOB_STUCK, JOB_FAILING, JOB_NEW, JOB_OK };
 #define JOB_STATES         (JOB_OK + 1)

@@ -4,7 +4,9 @@
  * The status cache (scan.c) keeps a derived state until the schedule changes or `until_ms` is reached. */
 #include <stdlib.h>
 
+#include "base/min_max.h"
 #include "core/ledger/declarers.h"
+#include "core/model/ledger.h"
 #include "core/status/parts.h"
 #include "core/store/draft.h"
 #include "core/store/fleet.h"
@@ -149,11 +151,42 @@ const struct run_image *job_started_run(const struct schedule_image *image, cons
     return run == nullptr || run->is_unconfirmed ? nullptr : run;
 }
 
+/* Returns the first planned firing after the run's start, or FIRING_NEVER_S if none is known. A host with a fast clock
+ * starts a run before its own firing is due, and that firing doesn't count. */
+static int64_t run_next_firing_s(struct schedule_draft *draft, const struct run_image *run)
+{
+    if (!draft->image.has_timetable) {
+        return FIRING_NEVER_S;
+    }
+    int64_t after_s = run->acquired_wall_ms / 1000;
+    int64_t next_s = draft->image.timetable.next_s;
+    for (size_t i = 0; ledger_reach(draft, i) && draft->firings[i].planned_s > after_s; i++) {
+        const struct firing_image *record = &draft->firings[i];
+        if (record->trigger != 0 || record->is_unplanned) {
+            continue;
+        }
+        if (record->token == run->token) {
+            after_s = record->planned_s;
+        } else { /* a range of missed firings may have begun before the run */
+            next_s = MIN(next_s, MAX(record->first_s, after_s + 1));
+        }
+    }
+    return next_s > after_s ? next_s : FIRING_NEVER_S;
+}
+
+/* Returns the time limit of a run without an estimate, given the job's longest recent success. */
+static uint64_t run_guessed_limit_ms(struct schedule_draft *draft, const struct run_image *run, uint64_t longest_ms)
+{
+    int64_t until_next_ms = run_next_firing_s(draft, run) * 1000 - run->acquired_wall_ms;
+    uint64_t least_ms = (uint64_t)MIN(STATUS_LEAST_GUESS_MS, until_next_ms);
+    return MAX(3 * longest_ms + STATUS_OVERRUN_MS, least_ms);
+}
+
 /* Returns the time at which the run exceeded its time limit, or 0 if it has not. */
 static int64_t overrun_wall_ms(struct derivation *derivation, const struct grant_image *grant,
                                const struct run_image *run, const struct job_cause *overrun)
 {
-    const struct lock_table *table = derivation->table;
+    struct lock_table *table = derivation->table;
     if (overrun->basis == OVERRUN_BY_DEFAULT) {
         /* The default limit applies only to a job with a timetable, since other locks, such as a leader's, may be held
          * forever. Its purpose is to bound how long a hang goes unreported, so it is measured by the wall clock, which
@@ -163,7 +196,9 @@ static int64_t overrun_wall_ms(struct derivation *derivation, const struct grant
     }
     /* The other limits are measured in the table's time. That clock advances every second while a lock is held, but
      * stands still during an outage, when no holder can report the end of its run. */
-    uint64_t limit_ms = (overrun->basis == OVERRUN_BY_ESTIMATE ? 2 : 3) * overrun->expected_ms + STATUS_OVERRUN_MS;
+    uint64_t limit_ms = overrun->basis == OVERRUN_BY_ESTIMATE
+                            ? 2 * overrun->expected_ms + STATUS_OVERRUN_MS
+                            : run_guessed_limit_ms(&table->draft, run, overrun->expected_ms);
     bool is_over = derivation_has_reached(derivation, table->numbers.now_ms, grant->granted_ms + limit_ms + 1);
     return is_over ? run->acquired_wall_ms + (int64_t)limit_ms : 0;
 }

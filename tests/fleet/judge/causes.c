@@ -156,6 +156,19 @@ unsigned turn_find_causes(const struct history *history, const struct firing *fi
     return causes | (firing->turns[turn].attempts > 0 ? misses & CAUSE_BIT(CAUSE_COULD_NOT_START) : misses);
 }
 
+/* Returns the least limit that status guesses from successes: an hour, or less if the next planned firing is sooner. */
+static int64_t grant_find_least_limit(const struct job *job, const struct grant *grant)
+{
+    const int64_t granted_ms = grant->run->granted_ms;
+    int64_t least_ms = HOUR_MS;
+    for (const struct firing *firing = job->firings; firing < job->firings + job->firing_count; firing++) {
+        if (firing->id.trigger == 0 && firing != grant->firing && firing->due_ms > granted_ms + EDGE_MS) {
+            least_ms = time_min(least_ms, firing->due_ms - granted_ms);
+        }
+    }
+    return least_ms;
+}
+
 /* Returns an upper bound for the overrun limit of a run without an estimate. The real limit depends on which successes
  * the service retains. Excuse: overrun-limit. */
 static int64_t grant_find_longest_limit(const struct job *job, size_t index)
@@ -175,7 +188,7 @@ static int64_t grant_find_longest_limit(const struct job *job, size_t index)
     if (longest_ms >= 100 * DAY_MS) {
         return NEVER;
     }
-    return time_max(3 * longest_ms + MINUTE_MS, is_retained ? 0 : 12 * HOUR_MS);
+    return time_max(3 * longest_ms + MINUTE_MS, is_retained ? grant_find_least_limit(job, grant) : 12 * HOUR_MS);
 }
 
 struct fact grant_find_overrun(const struct history *history, const struct job *job, size_t index)

@@ -227,8 +227,10 @@ SCENARIO(an_overrun_says_that_its_limit_is_a_guess_and_is_not_killed)
     program_install("a", "upgrade", SECOND_MS, 0);
     agent_start("a", "jobs: [{job: patch, " MANUAL ", shell: upgrade}]");
     baton_ok("trigger patch --wait");
-    program_install("a", "upgrade", 3 * MINUTE_MS, 0);
+    program_install("a", "upgrade", 62 * MINUTE_MS, 0);
     trigger_job("patch");
+    advance_by(59 * MINUTE_MS);
+    baton_ok("status");
     advance_by(2 * MINUTE_MS);
     const json_t *job = http("GET /status/patch");
     expect_json(job, "{'state': 'stuck', 'next_commands': ['baton show patch']}");

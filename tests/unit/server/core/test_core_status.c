@@ -267,23 +267,68 @@ static void a_run_is_stuck_beyond_its_expected_duration(void **state)
     firings_open(&f);
     firings_at(&f, 0);
     uint64_t token = grant_for_an_hour(&f, "h1");
-    entry_at(&f, 100);
+    entry_at(&f, 2000);
     expect_state(&f, "new"); /* the job has no expected duration yet */
     (void)fixture_release(&f, "job", token, RUN_SUCCEEDED);
     (void)fixture_run(&f, nullptr, RUN_SUCCEEDED);
-    (void)grant_for_an_hour(&f, "h1");
-    entry_at(&f, 100 + 3 * 100 + 60);
+    token = fixture_grant(&f, (struct ask){.ttl_ms = 24 * HOUR_MS});
+    entry_at(&f, 2000 + 3 * 2000 + 60);
     expect_state(&f, "ok");
-    entry_at(&f, 461);
-    expect_since(&f, "stuck", 460);
+    entry_at(&f, 8061);
+    expect_since(&f, "stuck", 8060);
     assert_int_equal(job.cause.kind, CAUSE_OVERRUN);
 
+    (void)fixture_release(&f, "job", token, RUN_SUCCEEDED);
     declare(&f, "h1", 200000);
-    entry_at(&f, 100 + 2 * 200 + 60);
+    (void)grant_for_an_hour(&f, "h1");
+    entry_at(&f, 8061 + 2 * 200 + 60);
     expect_state(&f, "ok");
-    entry_at(&f, 561);
-    expect_since(&f, "stuck", 560);
+    entry_at(&f, 8522);
+    expect_since(&f, "stuck", 8521);
     fixture_close(&f);
+}
+
+static void without_a_timetable_a_guessed_limit_is_at_least_an_hour(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    firings_at(&f, 0);
+    (void)fixture_run(&f, nullptr, RUN_SUCCEEDED);
+    (void)fixture_grant(&f, (struct ask){.ttl_ms = 24 * HOUR_MS});
+    entry_at(&f, 3600);
+    expect_state(&f, "ok");
+    entry_at(&f, 3601);
+    expect_since(&f, "stuck", 3600);
+    fixture_close(&f);
+}
+
+static void a_guessed_limit_lasts_an_hour_or_until_the_next_firing(void **state)
+{
+    (void)state;
+    /* The first firing, at 0, takes no time. The run of the second one starts `late_s` after that is due. */
+    static const struct {
+        int64_t period_s, late_s, limit_s;
+    } rows[] = {{7200, 0, 3600}, {600, 0, 600}, {600, 200, 400}, {600, 590, 60}, {600, -1, 601}};
+    for (size_t i = 0; i < _Countof(rows); i++) {
+        const int64_t period_s = rows[i].period_s;
+        const int64_t start_s = period_s + rows[i].late_s;
+        const int64_t due_s = start_s + rows[i].limit_s;
+        struct fixture f;
+        firings_open_with(&f, (struct timetable_definition){.every_ms = (uint64_t)period_s * 1000});
+        run_planned(&f, 0);
+        firings_tick_at(&f, start_s);
+        struct command acquire = firings_acquire_command(&f, (struct firing_ask){.at_s = period_s});
+        acquire.acquire.ttl_ms = 24 * HOUR_MS;
+        expect_code(fixture_apply(&f, &acquire), OUTCOME_DONE);
+        firings_tick_at(&f, due_s);
+        expect_state(&f, "ok");
+        firings_tick_at(&f, due_s + 1);
+        expect_since(&f, "stuck", due_s);
+        firings_tick_at(&f, 5 * period_s);
+        expect_since(&f, "stuck", due_s);
+        fixture_close(&f);
+    }
 }
 
 static void a_first_run_has_a_limit_only_with_a_timetable(void **state)
@@ -1026,6 +1071,8 @@ int main(void)
         cmocka_unit_test(a_plain_lock_fails_if_it_is_taken_away_unless_its_holder_reports_a_success),
         cmocka_unit_test(revoking_a_fleetlock_slot_is_no_failure),
         cmocka_unit_test(a_run_is_stuck_beyond_its_expected_duration),
+        cmocka_unit_test(without_a_timetable_a_guessed_limit_is_at_least_an_hour),
+        cmocka_unit_test(a_guessed_limit_lasts_an_hour_or_until_the_next_firing),
         cmocka_unit_test(a_first_run_has_a_limit_only_with_a_timetable),
         cmocka_unit_test(an_old_run_is_of_a_script_if_the_service_named_its_firing_and_no_agent_has_the_job),
         cmocka_unit_test(a_run_is_stuck_while_its_agent_is_down),
