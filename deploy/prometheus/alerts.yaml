@@ -222,7 +222,7 @@ groups:
   # for the range and also for the newest scrape, because the range still counts named jobs that have recovered.
   - name: baton-jobs
     rules:
-      # The last clause is for a policy's `--expected-every`, which the state ignores in a pause and if the job has a timetable.
+      # The last clause is for a policy's `--expected-every`, which the state ignores in a pause and while firings succeed.
       - alert: BatonJobFailing
         expr: |
           max by (cluster, schedule) (max_over_time(baton_job_state{state="failing"}[2m]))

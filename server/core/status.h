@@ -450,6 +450,7 @@ struct job_summary {
     struct overdue_hosts overdue;
     struct overdue_hosts overdue_skipping;
     uint64_t overdue_seen_token; /* the highest seen token (status/seen_token.c) of the hosts in these two sets */
+    struct overdue_hosts policy_skipping; /* hosts that skip, and have no success within the policy's interval */
     /* The following fields combine the values of all parts. */
     uint64_t n_problems[PRECEDENCE_COUNTED + 1];
     struct job_causes causes;

@@ -490,7 +490,7 @@ int schedule_set(int argc, char **argv)
             "\n"
             "To reset a setting to its default, give it an empty value, as in --group ''. For a number or duration, 0\n"
             "does the same, except that --margin 0 means no margin. See also baton schedule rm.",
-        .example = "baton schedule set nightly --estimate 45m --margin 5m --max-attempts 3 --expected-every 1d\n"
+        .example = "baton schedule set nightly --estimate 45m --margin 5m --max-attempts 3 --expected-every 26h\n"
                    "baton schedule set nightly --cron '0 3 * * *' --timezone Europe/Berlin --window 2h --enforced",
         .options = options};
     if (request_open(&request, &usage, argc, argv)) {

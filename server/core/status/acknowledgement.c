@@ -215,7 +215,7 @@ void summary_add_causes(struct job_summary *summary, struct derivation *derivati
     const struct schedule_image *image = &table->draft.image;
     struct job_status own;
     unsigned flags = part_derive(derivation, &own);
-    if (!schedule_has_job(image) && (summary->tally.flags & PART_PLANNED) == 0 && own.is_policy_overdue) {
+    if (!schedule_has_job(image) && tally_is_overdue_by_policy(&summary->tally, derivation)) {
         causes_add(&summary->causes, "overdue", slice_of(nullptr), summary->success_ms);
     }
     if (flags == 0) {

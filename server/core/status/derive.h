@@ -66,7 +66,10 @@ static inline bool run_is_unreturned(const struct run_image *run)
 bool job_derive_state(struct derivation *derivation, struct job_status *status);
 /* Like `job_derive_state`, for any schedule. Instead of setting the state `no_host`, it returns true. */
 bool job_derive_own_state(struct derivation *derivation, struct job_status *status);
-bool job_check_overdue(struct derivation *derivation, struct job_status *status);
+/* Whether the schedule has had no success within its policy's `expected_every_ms`. That alone makes no job failing. */
+bool policy_is_overdue(struct derivation *derivation);
+/* Gives `status` the cause CAUSE_OVERDUE, unless it has an earlier one. `policy_is_overdue` must hold. */
+void status_add_policy_cause(struct job_status *status, const struct lock_table *table);
 /* `job_visit_stuck` calls this for locks that overran or whose holder is down, except endless or `release=no` ones. */
 typedef void cause_visit(void *arg, int64_t since_wall_ms, struct job_cause cause);
 void job_visit_stuck(struct derivation *derivation, const struct job_history *history, cause_visit *visit, void *arg);

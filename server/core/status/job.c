@@ -201,6 +201,11 @@ static bool describe_rolling(struct derivation *derivation, const struct job_sum
     status->notes = summary->notes;
     status->overdue =
         flags_are_overdue(summary->tally.flags) ? overdue_hosts_of(summary)->longest : (struct overdue){0};
+    const struct overdue_hosts *skipping = &summary->policy_skipping;
+    if (skipping->n > 0 &&
+        derivation->now.wall_ms < summary->success_wall_ms + (int64_t)skipping->longest.expected_ms) {
+        status->notes.skipping = skipping; /* another host's success meets the policy */
+    }
     if (flags_have_covered_skips(summary->tally.flags)) {
         status->notes.skipping = &summary->overdue_skipping;
     } else if (summary->overdue.n == 0) {

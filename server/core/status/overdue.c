@@ -7,6 +7,7 @@
 #include "core/ledger/view.h"
 #include "core/model/ledger.h"
 #include "core/status/parts.h"
+#include "core/store/job.h"
 
 static bool run_outlasts_firing(const struct schedule_image *image, const struct firing_image *record)
 {
@@ -97,6 +98,23 @@ unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
     }
     *overdue = (struct overdue){.since_wall_ms = due_wall_ms, .expected_ms = expected_ms};
     return schedule_has_job(image) && participant_is_skipping(draft) ? PART_OVERDUE_SKIPPING : PART_OVERDUE;
+}
+
+bool participant_is_behind_policy(struct derivation *derivation, struct overdue *overdue)
+{
+    struct schedule_draft *draft = &derivation->table->draft;
+    const struct schedule_image *image = &draft->image;
+    struct policy policy;
+    if (!job_policy(derivation->table, schedule_job(image), &policy) || policy.expected_every_ms == 0) {
+        return false;
+    }
+    int64_t since_wall_ms = image->last_success_wall_ms;
+    for (size_t i = 0; !image->has_success && ledger_reach(draft, i); i++) {
+        since_wall_ms = draft->firings[i].first_s * 1000;
+    }
+    *overdue = (struct overdue){.since_wall_ms = since_wall_ms + (int64_t)policy.expected_every_ms,
+                                .expected_ms = policy.expected_every_ms};
+    return derivation_has_reached_wall(derivation, overdue->since_wall_ms);
 }
 
 /* Whether the PART_* flags of a job's hosts make the job overdue. A host may skip the job permanently, as a database

@@ -69,6 +69,7 @@ static inline unsigned part_severity(enum precedence precedence, enum job_state 
 }
 
 enum precedence tally_add(struct part_tally *tally, const struct lock_table *table, const struct part *part);
+bool tally_is_overdue_by_policy(const struct part_tally *tally, struct derivation *derivation);
 /* Makes the job `failing` if the policy in the draft (plain JOB's) makes it overdue. Call it after adding all parts. */
 bool tally_add_policy(struct part_tally *tally, struct derivation *derivation, struct job_status *status);
 enum job_state tally_state(const struct part_tally *tally); /* ignores a pause of the whole job */
@@ -82,6 +83,9 @@ bool job_has_problem(struct lock_table *table, struct slice id, struct status_ti
 
 /* Returns PART_OVERDUE, PART_OVERDUE_SKIPPING, PART_ON_TIME or 0. For the first two, it also fills `overdue`. */
 unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue);
+/* Whether this host of a rolling job has had no success within the `expected_every_ms` of the job's policy. If so,
+ * `overdue` says since when. A host without any success counts from its oldest firing, so it must have one. */
+bool participant_is_behind_policy(struct derivation *derivation, struct overdue *overdue);
 bool flags_are_overdue(unsigned flags);        /* takes the flags of a schedule, or of a job's undrained parts */
 bool flags_have_covered_skips(unsigned flags); /* one host skips and is overdue, but another is on time */
 enum job_state state_if_overdue(enum job_state state, unsigned flags);

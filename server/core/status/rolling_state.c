@@ -129,21 +129,33 @@ enum precedence tally_add(struct part_tally *tally, const struct lock_table *tab
         tally->precedence = precedence;
         tally->state = state;
     }
-    bool is_excused = (part->flags & PART_ANY_OVERDUE) != 0 && drains_find(table, part->host) != nullptr;
-    tally->flags |= is_excused ? part->flags & ~PART_ANY_OVERDUE : part->flags;
+    constexpr unsigned excusable = PART_ANY_OVERDUE | PART_SKIPPED;
+    bool is_excused = (part->flags & excusable) != 0 && drains_find(table, part->host) != nullptr;
+    tally->flags |= is_excused ? part->flags & ~excusable : part->flags;
     return precedence;
 }
 
-/* Checks whether the rolling job is overdue by the policy of plain JOB, which is in the draft. The policy counts only
- * if no part has a timetable, and the job is `new` or `ok` so far. If the job is overdue, this makes `tally` `failing`,
- * stores the cause and its time in `status`, and returns true. */
+/* Whether the rolling job is overdue by the policy of plain JOB, which is in the draft. A success on any host meets the
+ * policy. If the job has a timetable, the policy counts only while a host skips the job. */
+bool tally_is_overdue_by_policy(const struct part_tally *tally, struct derivation *derivation)
+{
+    bool has_timetable = (tally->flags & PART_PLANNED) != 0 || derivation->table->draft.image.has_timetable;
+    bool has_skipping_host = (tally->flags & PART_SKIPPED) != 0;
+    return (!has_timetable || has_skipping_host) && policy_is_overdue(derivation);
+}
+
+/* If the job is `new` or `ok` so far, but overdue by its policy, this makes `tally` `failing`, stores the cause and its
+ * time in `status`, and returns true. */
 bool tally_add_policy(struct part_tally *tally, struct derivation *derivation, struct job_status *status)
 {
-    status->cause = (struct job_cause){.kind = CAUSE_NONE};
     bool is_healthy = tally->state == JOB_NEW || tally->state == JOB_OK;
-    bool is_overdue = (tally->flags & PART_PLANNED) == 0 && is_healthy && job_check_overdue(derivation, status);
-    tally->state = is_overdue ? JOB_FAILING : tally->state;
-    return is_overdue;
+    if (!is_healthy || !tally_is_overdue_by_policy(tally, derivation)) {
+        return false;
+    }
+    tally->state = JOB_FAILING;
+    status->cause = (struct job_cause){.kind = CAUSE_NONE};
+    status_add_policy_cause(status, derivation->table);
+    return true;
 }
 
 enum job_state tally_state(const struct part_tally *tally)

@@ -207,6 +207,17 @@ static void summary_add_part(struct job_summary *summary, struct lock_table *tab
     }
 }
 
+/* Adds a host that skips the job to `policy_skipping`, if its own last success is older than the policy allows. */
+static void summary_add_skipping(struct job_summary *summary, struct derivation *derivation)
+{
+    const struct lock_table *table = derivation->table;
+    const struct part part = {.id = table->draft.image.id, .host = part_host(table)};
+    struct overdue overdue;
+    if (drains_find(table, part.host) == nullptr && participant_is_behind_policy(derivation, &overdue)) {
+        overdue_hosts_add(&summary->policy_skipping, &part, &overdue);
+    }
+}
+
 static void summary_visit_first(void *arg, struct derivation *derivation, uint32_t slot)
 {
     struct job_summary *summary = arg;
@@ -219,6 +230,9 @@ static void summary_visit_first(void *arg, struct derivation *derivation, uint32
     if (flags != 0) {
         summary_add_part(summary, derivation->table, &status, flags);
         job_find_notes(derivation, &status.history, &summary->notes);
+    }
+    if ((flags & PART_SKIPPED) != 0) {
+        summary_add_skipping(summary, derivation);
     }
     if (draft->image.has_success) {
         summary->success_wall_ms = MAX(summary->success_wall_ms, draft->image.last_success_wall_ms);

@@ -219,6 +219,7 @@ static void rolling_add_plain(struct status_scan *scan, struct derivation *deriv
         scan->rolling.may_have_notes = true;
         scan_note_problem(scan, status.history.problem_wall_ms / 1000);
     }
+    scan->rolling.may_have_notes |= image->has_policy && (scan->rolling.tally.flags & PART_SKIPPED) != 0;
     (void)tally_add_policy(&scan->rolling.tally, derivation, &status);
 }
 

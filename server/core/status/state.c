@@ -264,25 +264,31 @@ static int64_t overdue_wall_ms(const struct lock_table *table, uint64_t overdue_
     return (table->numbers.wall_ms + (int64_t)overdue_ms - (int64_t)table->numbers.now_ms) / 1000 * 1000;
 }
 
-static uint64_t policy_overdue_ms(const struct lock_table *table)
-{
-    const struct schedule_image *image = &table->draft.image;
-    return image->has_policy && !image->has_timetable ? policy_view_of(table, &table->draft).overdue_ms : UINT64_MAX;
-}
-
-/* Adds CAUSE_OVERDUE to `status` if the schedule has no timetable, and has had no success within its policy's
- * `expected_every_ms`. Returns whether `status` has any cause afterwards. */
-bool job_check_overdue(struct derivation *derivation, struct job_status *status)
+bool policy_is_overdue(struct derivation *derivation)
 {
     const struct lock_table *table = derivation->table;
-    const struct schedule_image *image = &table->draft.image;
-    uint64_t overdue_ms = policy_overdue_ms(table);
-    if (derivation_has_reached(derivation, derivation->now.now_ms, overdue_ms)) {
-        status_add_cause(
-            status, overdue_wall_ms(table, overdue_ms),
-            (struct job_cause){.kind = CAUSE_OVERDUE, .expected_ms = image->policy.policy.expected_every_ms});
+    return table->draft.image.has_policy &&
+           derivation_has_reached(derivation, derivation->now.now_ms, policy_view_of(table, &table->draft).overdue_ms);
+}
+
+void status_add_policy_cause(struct job_status *status, const struct lock_table *table)
+{
+    const struct policy_view view = policy_view_of(table, &table->draft);
+    status_add_cause(status, overdue_wall_ms(table, view.overdue_ms),
+                     (struct job_cause){.kind = CAUSE_OVERDUE, .expected_ms = view.policy.expected_every_ms});
+}
+
+/* Whether the schedule has a timetable, and its newest closed firing has succeeded. Such a job is not overdue by its
+ * policy. Otherwise an `expected_every_ms` of one period would be exceeded by each run that is slower than the last. */
+static bool newest_firing_has_succeeded(struct schedule_draft *draft)
+{
+    for (size_t i = 0; draft->image.has_timetable && ledger_reach(draft, i); i++) {
+        const struct firing_image *record = &draft->firings[i];
+        if (firing_is_closed(record) && !record->is_ahead) {
+            return record->state == FIRING_SUCCEEDED;
+        }
     }
-    return status->cause.kind != CAUSE_NONE;
+    return false;
 }
 
 int64_t participant_absence_wall_ms(struct derivation *derivation)
@@ -313,7 +319,8 @@ static bool check_failing(struct derivation *derivation, struct job_status *stat
     const struct schedule_image *image = &table->draft.image;
     const struct job_history *history = &status->history;
     struct job_cause cause = {.kind = CAUSE_NONE};
-    if (job_check_overdue(derivation, status)) {
+    if (status->is_policy_overdue) {
+        status_add_policy_cause(status, table);
         cause = status->cause;
     }
     if (history->n_problems > 0) {
@@ -357,7 +364,8 @@ bool job_derive_own_state(struct derivation *derivation, struct job_status *stat
     status->history = job_derive_history(derivation);
     status->since_wall_ms = status->history.since_wall_ms;
     status->hostless_wall_ms = no_host_wall_ms(derivation);
-    status->is_policy_overdue = derivation->now.now_ms >= policy_overdue_ms(derivation->table);
+    status->is_policy_overdue =
+        policy_is_overdue(derivation) && !newest_firing_has_succeeded(&derivation->table->draft);
     job_find_double_runs(derivation, &status->double_runs);
     job_visit_stuck(derivation, &status->history, status_add_cause, status);
     if (status->cause.kind != CAUSE_NONE) {

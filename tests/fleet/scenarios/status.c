@@ -378,3 +378,62 @@ SCENARIO(a_drained_host_is_no_problem_although_all_others_have_skipped)
     baton_ok("resume patch --without b");
     expect_int(baton("status patch")->exit_code, 0);
 }
+
+/* Checks each second, because a state that flaps would be notified again and again. */
+static void expect_steady_state(const char *job, const char *state, int minutes)
+{
+    for (int i = 0; i < 60 * minutes; i++) {
+        expect_text(json_text(http("GET /status/%s", job), "state"), state);
+        advance_by(SECOND_MS);
+    }
+}
+
+SCENARIO(the_expected_every_of_a_policy_counts_unless_the_newest_closed_firing_succeeded)
+{
+    program_install("a", "is-idle", SECOND_MS, 1);
+    program_install("a", "bill", SECOND_MS, 0);
+    agent_start("a", "jobs: [{job: invoices, every: 2m, skip_if: is-idle, shell: bill}]");
+    advance_to("03:01");
+    baton_ok("schedule set invoices --expected-every 2m");
+    advance_to("03:03");
+    program_install("a", "bill", MINUTE_MS, 0);
+    expect_steady_state("invoices", "ok", 3);
+    advance_to("03:07:30");
+    program_install("a", "is-idle", SECOND_MS, 0);
+    advance_to("03:11");
+    expect_json(http("GET /status"), "{'problems': [{'name': 'invoices', 'code': 'overdue'}]}");
+    expect_steady_state("invoices", "failing", 2);
+    pause_job("invoices");
+    expect_json(http("GET /status/invoices"), "{'state': 'paused'}");
+    baton_ok("resume invoices");
+    program_install("a", "is-idle", SECOND_MS, 1);
+    advance_to("03:15:30");
+    baton_ok("status");
+}
+
+SCENARIO(the_expected_every_of_a_rolling_jobs_policy_counts_if_a_host_skips)
+{
+    const char *yaml = "jobs: [{job: patch, every: 2m, hosts: each, skip_if: is-held, shell: work 1s}]";
+    program_install(EVERY_HOST, "is-held", SECOND_MS, 1);
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("03:01");
+    baton_ok("schedule set patch --expected-every 1m");
+    expect_steady_state("patch", "ok", 2);
+    baton_ok("schedule set patch --expected-every 5m");
+    program_install("b", "is-held", SECOND_MS, 0);
+    advance_to("03:06:30");
+    baton_ok("status --strict");
+    advance_to("03:09");
+    expect_json(http("GET /status"), "{'problems': [], 'notes': [{'code': 'host_skipping', 'hosts': ['b']}]}");
+    program_install("a", "is-held", SECOND_MS, 0);
+    advance_to("03:13:30");
+    expect_json(http("GET /status"), "{'problems': [{'name': 'patch', 'code': 'overdue'}], 'notes': []}");
+    expect_steady_state("patch", "failing", 2);
+    baton_ok("ack patch --reason known");
+    advance_to("03:17");
+    baton_ok("status");
+    program_install(EVERY_HOST, "is-held", SECOND_MS, 1);
+    advance_to("03:19");
+    expect_json(http("GET /status/patch"), "{'state': 'ok', 'notes': []}");
+}

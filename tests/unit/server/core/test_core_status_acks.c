@@ -198,7 +198,7 @@ static void an_ack_of_a_failure_does_not_cover_an_overdue_policy(void **state)
     }
 }
 
-static void the_policy_of_a_job_with_planned_times_is_no_cause(void **state)
+static void the_policy_of_a_round_that_no_host_skips_is_no_cause(void **state)
 {
     (void)state;
     struct fixture f = {0};
@@ -531,7 +531,7 @@ int main(void)
         cmocka_unit_test(an_overdue_host_stays_acknowledged_until_its_success_is_seen),
         cmocka_unit_test(an_ack_that_is_deleted_during_a_read_is_not_shown),
         cmocka_unit_test(an_ack_of_a_failure_does_not_cover_an_overdue_policy),
-        cmocka_unit_test(the_policy_of_a_job_with_planned_times_is_no_cause),
+        cmocka_unit_test(the_policy_of_a_round_that_no_host_skips_is_no_cause),
         cmocka_unit_test(the_failure_of_a_drained_host_counts_only_if_all_are_drained),
         cmocka_unit_test(the_failure_of_a_paused_host_is_no_cause),
         cmocka_unit_test(an_ack_of_a_member_that_is_down_covers_its_lost_lock),
