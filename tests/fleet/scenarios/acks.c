@@ -262,7 +262,7 @@ SCENARIO(an_ack_of_a_failure_does_not_cover_being_overdue)
 SCENARIO(an_ack_of_an_overrun_does_not_cover_a_missed_firing)
 {
     program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 0);
-    agent_start("a", "jobs: [{job: backup, cron: '0 * * * *', command: [dump]}]");
+    agent_start("a", "jobs: [{job: backup, cron: '0 * * * *', estimate: 1m, command: [dump]}]");
     advance_to("03:01");
     program_install(EVERY_HOST, "dump", 300 * MINUTE_MS, 0);
     advance_to("04:30");

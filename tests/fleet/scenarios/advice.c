@@ -301,10 +301,9 @@ SCENARIO(a_failed_host_that_was_taken_out_for_its_repair_stays_out)
     agent_start("b", yaml);
     baton_ok("drain a --actor bob --reason 'new disk'");
     pause_job("patch@a");
-    expect_held("patch", "Host a is drained by bob: new disk.", "baton hosts a", "baton undrain a");
+    expect_held("patch", "Host a is drained by bob: new disk.", "baton hosts a", "baton resume patch --halt");
     baton_ok("undrain a");
-    expect_held("patch", "patch@a is paused by ann: test.", "baton freezes patch@a",
-                "baton trigger patch@a --force --seen 0");
+    expect_held("patch", "patch@a is paused by ann: test.", "baton freezes patch@a", "baton resume patch --halt");
     resume_job("patch@a");
     expect_json(http("GET /status/patch"), RETRY);
 }
