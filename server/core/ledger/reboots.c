@@ -384,9 +384,8 @@ int64_t reboots_postpone_loss(struct lock_table *table, const struct firing_imag
     return follows_late_run ? MAX(wall_ms, record->window_end_ms) : wall_ms;
 }
 
-int64_t reboots_postpone_overdue(const struct lock_table *table, int64_t wall_ms)
+int64_t reboots_postpone_overdue(const struct lock_table *table, int64_t wall_ms, uint64_t expected_ms)
 {
-    uint64_t expected_ms = table->draft.image.timetable.info.expected_every_ms;
     return postpone(table, SCOPE_AWAITED_HOSTS, wall_ms, MIN(expected_ms, DELAY_MOST_MS));
 }
 

@@ -36,7 +36,7 @@ void reboots_explain_miss(struct lock_table *table, struct firing_image *record)
  * is overdue. `wall_ms` is the deadline without reboots. They return REBOOT_UNENDED_MS while a reboot that postpones it
  * is still in progress. A reboot that begins after the deadline has passed changes nothing. */
 int64_t reboots_postpone_loss(struct lock_table *table, const struct firing_image *record, int64_t wall_ms);
-int64_t reboots_postpone_overdue(const struct lock_table *table, int64_t wall_ms);
+int64_t reboots_postpone_overdue(const struct lock_table *table, int64_t wall_ms, uint64_t expected_ms);
 /* Likewise postpones the time at which a retry counts as late. After its reboot, a host gets `within_ms` to begin the
  * retry. */
 int64_t reboots_postpone_retry(const struct lock_table *table, int64_t wall_ms, uint64_t within_ms);

@@ -70,6 +70,17 @@ static int64_t only_firing_paused_s(struct derivation *derivation)
     return 0;
 }
 
+bool overdue_is_postponed(struct derivation *derivation, int64_t due_wall_ms, uint64_t expected_ms)
+{
+    int64_t postponed_wall_ms = reboots_postpone_overdue(derivation->table, due_wall_ms, expected_ms);
+    if (postponed_wall_ms == due_wall_ms || derivation->now.wall_ms >= postponed_wall_ms) {
+        return false;
+    }
+    /* Don't cache the result: the status cache is not invalidated when another host's reboot ends. */
+    derivation->until_ms = 0;
+    return true;
+}
+
 /* Finds out whether the unpacked schedule is overdue. The result is a PART_* flag (see derive.h) or 0, even for a job
  * that is not rolling. */
 unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
@@ -88,12 +99,8 @@ unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
     }
     int64_t due_wall_ms =
         (image->has_success ? image->last_success_wall_ms : image->timetable.expected_wall_ms) + (int64_t)expected_ms;
-    if (!derivation_has_reached_wall(derivation, due_wall_ms)) {
-        return image->has_success ? PART_ON_TIME : 0;
-    }
-    if (derivation->now.wall_ms < reboots_postpone_overdue(derivation->table, due_wall_ms)) {
-        /* Don't cache the result: the status cache is not invalidated when another host's reboot ends. */
-        derivation->until_ms = 0;
+    if (!derivation_has_reached_wall(derivation, due_wall_ms) ||
+        overdue_is_postponed(derivation, due_wall_ms, expected_ms)) {
         return image->has_success ? PART_ON_TIME : 0;
     }
     *overdue = (struct overdue){.since_wall_ms = due_wall_ms, .expected_ms = expected_ms};

@@ -83,6 +83,8 @@ bool job_has_problem(struct lock_table *table, struct slice id, struct status_ti
 
 /* Returns PART_OVERDUE, PART_OVERDUE_SKIPPING, PART_ON_TIME or 0. For the first two, it also fills `overdue`. */
 unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue);
+/* Whether a planned reboot postpones the deadline for a success, which has passed. The draft must have a timetable. */
+bool overdue_is_postponed(struct derivation *derivation, int64_t due_wall_ms, uint64_t expected_ms);
 /* Whether this host of a rolling job has had no success within the `expected_every_ms` of the job's policy. If so,
  * `overdue` says since when. A host without any success counts from its oldest firing, so it must have one. */
 bool participant_is_behind_policy(struct derivation *derivation, struct overdue *overdue);

@@ -278,17 +278,31 @@ void status_add_policy_cause(struct job_status *status, const struct lock_table 
                      (struct job_cause){.kind = CAUSE_OVERDUE, .expected_ms = view.policy.expected_every_ms});
 }
 
-/* Whether the schedule has a timetable, and its newest closed firing has succeeded. Such a job is not overdue by its
- * policy. Otherwise an `expected_every_ms` of one period would be exceeded by each run that is slower than the last. */
-static bool newest_firing_has_succeeded(struct schedule_draft *draft)
+static bool newest_closed_firing_has_succeeded(struct schedule_draft *draft)
 {
-    for (size_t i = 0; draft->image.has_timetable && ledger_reach(draft, i); i++) {
+    for (size_t i = 0; ledger_reach(draft, i); i++) {
         const struct firing_image *record = &draft->firings[i];
         if (firing_is_closed(record) && !record->is_ahead) {
             return record->state == FIRING_SUCCEEDED;
         }
     }
     return false;
+}
+
+/* Whether the policy makes the schedule overdue. With a timetable it doesn't while firings succeed, since a limit of one
+ * period would be exceeded by each run that is slower than the last. */
+static bool schedule_is_overdue_by_policy(struct derivation *derivation)
+{
+    struct lock_table *table = derivation->table;
+    if (!policy_is_overdue(derivation)) {
+        return false;
+    }
+    if (!table->draft.image.has_timetable) {
+        return true;
+    }
+    const struct policy_view view = policy_view_of(table, &table->draft);
+    return !newest_closed_firing_has_succeeded(&table->draft) &&
+           !overdue_is_postponed(derivation, overdue_wall_ms(table, view.overdue_ms), view.policy.expected_every_ms);
 }
 
 int64_t participant_absence_wall_ms(struct derivation *derivation)
@@ -364,8 +378,7 @@ bool job_derive_own_state(struct derivation *derivation, struct job_status *stat
     status->history = job_derive_history(derivation);
     status->since_wall_ms = status->history.since_wall_ms;
     status->hostless_wall_ms = no_host_wall_ms(derivation);
-    status->is_policy_overdue =
-        policy_is_overdue(derivation) && !newest_firing_has_succeeded(&derivation->table->draft);
+    status->is_policy_overdue = schedule_is_overdue_by_policy(derivation);
     job_find_double_runs(derivation, &status->double_runs);
     job_visit_stuck(derivation, &status->history, status_add_cause, status);
     if (status->cause.kind != CAUSE_NONE) {

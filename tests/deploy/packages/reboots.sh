@@ -235,7 +235,7 @@ inhibit() {
 
 # ---- round 1: clean, but slow after a quiet week ----
 
-# Without an estimate, a run would now count as stuck after `guessed_limit` seconds, or sooner.
+# `guessed_limit` is 3 times this round plus a minute. The next round's first run takes longer, and must not count as stuck.
 week_is_quiet() {
     began=$(date +%s)
     on admin 'baton trigger patch --wait' && guessed_limit=$((3 * ($(date +%s) - began + 1) + 60)) &&

@@ -97,6 +97,17 @@ SCENARIO(of_a_frequent_job_only_the_newest_firing_starts)
     expect_lacks(warnings_of(a), "firing missed");
 }
 
+SCENARIO(a_reboot_postpones_the_expected_every_of_a_policy)
+{
+    struct agent *a = start("a", PATCH "- {job: sweep, every: 1m, shell: work 1s}\n");
+    baton_ok("schedule set sweep --expected-every 90s");
+    start_notifier();
+    reboot_until(a, "03:04:30");
+    stay_green_for(2 * MINUTE_MS);
+    expect_firing("sweep", "03:02", EXCUSED);
+    expect_text(webhook_changes(), "");
+}
+
 static bool has_ordered_reboot(const void *index)
 {
     return execution_count("reboot") > *(const int *)index;
