@@ -298,7 +298,8 @@ int fleet_trigger(int argc, char **argv)
         {"remaining", 0, nullptr, "run only the hosts that have not succeeded in the newest round",
          .flag = &trigger.is_for_remaining},
         {"seen", 0, "N",
-         "do nothing if the job is running, or has a success or a waiting trigger\nsince baton status printed this number",
+         "do nothing if the job is running, has succeeded since baton status\n"
+         "printed this number, or has a newer trigger waiting",
          .number = &trigger.seen},
         {"force", 0, nullptr, "run although the job is paused; halts, drains and slots still apply",
          .flag = &trigger.is_forced},

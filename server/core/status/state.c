@@ -289,8 +289,8 @@ static bool newest_closed_firing_has_succeeded(struct schedule_draft *draft)
     return false;
 }
 
-/* Whether the policy makes the schedule overdue. With a timetable it doesn't while firings succeed, since a limit of one
- * period would be exceeded by each run that is slower than the last. */
+/* Whether the policy makes the schedule overdue. With a timetable it doesn't while firings succeed, since a limit of
+ * one period would be exceeded by each run that is slower than the last. */
 static bool schedule_is_overdue_by_policy(struct derivation *derivation)
 {
     struct lock_table *table = derivation->table;
