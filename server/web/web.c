@@ -24,6 +24,7 @@
     ASSET(FILE, axis, js, SCRIPT)                                                                                      \
     ASSET(FILE, clock, js, SCRIPT)                                                                                     \
     ASSET(FILE, cluster, js, SCRIPT)                                                                                   \
+    ASSET(FILE, confirm, js, SCRIPT)                                                                                   \
     ASSET(FILE, connection, js, SCRIPT)                                                                                \
     ASSET(FILE, dashboard, css, STYLE)                                                                                 \
     ASSET(FILE, dialog, js, SCRIPT)                                                                                    \
@@ -55,6 +56,7 @@
     ASSET(FILE, status, js, SCRIPT)                                                                                    \
     ASSET(FILE, stream, js, SCRIPT)                                                                                    \
     ASSET(FILE, style, css, STYLE)                                                                                     \
+    ASSET(FILE, subjects, js, SCRIPT)                                                                                  \
     ASSET(FILE, timeline, css, STYLE)                                                                                  \
     ASSET(FILE, timetables, js, SCRIPT)                                                                                \
     ASSET(FILE, token, js, SCRIPT)                                                                                     \

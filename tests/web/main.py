@@ -96,6 +96,11 @@ class Orders:
         tokens.lines[name] = tokens.lines[name].replace(" * ", f" {prefixes} ")
         tokens.write()
 
+    def promote_token(self, cluster: int, name: str) -> None:
+        tokens = self.clusters[cluster].tokens
+        tokens.lines[name] = tokens.lines[name].replace(" read ", " admin ")
+        tokens.write()
+
     def start(self, cluster, name):
         self.clusters[cluster][name].start().wait_ready()
 

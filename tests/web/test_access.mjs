@@ -11,6 +11,7 @@ export async function a_token_is_asked_for_and_kept_nowhere() {
     await page.locator("#token").click();
     await enter(page, "wrong");
     await page.locator("dialog", { hasText: "Unknown API token" }).waitFor();
+    check(await page.locator("#sign-out").isHidden(), "nobody is signed in");
     await enter(page, reader);
     await live(page);
     await page.locator(".nodes li").first().waitFor();
@@ -52,6 +53,10 @@ export async function a_rejected_token_takes_its_data_off_the_page() {
     await page.locator("#jobs").getByText("db.secret").waitFor();
     await page.goto(`${at}/#locks`);
     await page.getByRole("button", { name: "Revoke db.secret", disabled: true }).waitFor();
+    await order("promote_token", { cluster, name: "reader" });
+    for (const name of ["Revoke db.secret", "Pause jobs…"]) {
+        await page.getByRole("button", { name, disabled: false }).waitFor();
+    }
     await order("remove_token", { cluster, name: "reader" });
     await page.locator("dialog", { hasText: "Unknown API token" }).waitFor();
     equal([await hasSecret(), page.url()], [false, `${at}/#locks`], "the old data, and the address");

@@ -1,6 +1,6 @@
 // A problem's buttons: which there are, in what order, and what each sends.
 import fs from "node:fs";
-import { acquire, act, firingsOf, lookEverywhere, rollingJob, run, trigger } from "./steps.mjs";
+import { acquire, act, declare, firingsOf, lookEverywhere, rollingJob, run, trigger } from "./steps.mjs";
 import { close, equal, live, open, order, request, shoot, until } from "./world.mjs";
 
 const offers = (place, wanted) =>
@@ -68,6 +68,35 @@ export async function the_page_of_a_removed_job_has_its_note_and_its_history() {
     await close(page);
 }
 
+export async function a_job_that_only_a_forgotten_host_had_is_named_and_can_be_removed() {
+    const at = await rollingJob(["db-1", "db-2", "db-3"], "@manual");
+    await declare(at, "dump", { cron: "@manual", holder: "db-1" });
+    for (const stopping of [false, true]) {
+        await heartbeat(at, "db-1", { jobs: ["compact@db-1", "dump"], stopping });
+    }
+    await run(at, "compact@db-1", "db-1", await trigger(at, "compact"), { outcome: "succeeded" });
+    await request("PUT", `${at}/freezes/compact@db-2`, { actor: "alice", reason: "audit", ttl_ms: 600000 });
+    const page = await open(`${at}/#hosts`);
+    await page.getByRole("button", { name: "Forget db-1" }).click();
+    await page.locator("dialog").getByText("No other host has dump.").waitFor();
+    await shoot(page, "forget");
+    await page.getByRole("button", { name: "Forget", exact: true }).click();
+    await page.locator("#jobs-title:focus").waitFor();
+
+    await page.goto(`${at}/#/jobs/compact`);
+    await page.getByText(/^compact@db-2: Paused until .*, by alice: audit/).waitFor();
+    await page.locator("#job tbody tr", { hasText: "db-1" }).getByText("succeeded").first().waitFor();
+    equal(await page.getByRole("button", { name: /^Rerun the firing .* on db-1/ }).count(), 0, "reruns on the forgotten host");
+    await shoot(page, "host-paused");
+    await act(page, "Resume compact@db-2", "Resume");
+    await page.locator("#job-title:focus").waitFor();
+
+    await page.goto(`${at}/#/jobs/dump`);
+    await act(page, "Remove…", "Remove");
+    await page.getByText("There is no job with this name.").waitFor();
+    await close(page);
+}
+
 const COMMAND = "the command";
 const INSTANT = "2026-03-01T02:00:00Z";
 
@@ -78,19 +107,19 @@ const CASES = [
     ["trigger", { job: "j", force: null }, "Rerun", 'POST /schedules/j/trigger {"remaining":false,"force":true}'],
     ["trigger", { job: "j", seen: "0" }, "Rerun", 'POST /schedules/j/trigger {"remaining":false,"seen_token":0}'],
     ["resume", { job: "j" }, "Resume", "DELETE /freezes/j {}"],
-    ["resume", { job: "j", host: "h", halt: null }, "End the halt", "DELETE /schedules/j%40h/halt {}"],
+    ["resume", { job: "compact", host: "h", halt: null }, "End the halt", "DELETE /schedules/compact%40h/halt {}"],
     ["resume", { job: "j", without: "h" }, "Drain and resume", "PUT /hosts/h/drain {}", "DELETE /schedules/j/halt?holder=h {}"],
     ["resume", { job: "j*" }, "Resume all of j*", "DELETE /freezes/j* {}"],
     ["unfreeze", { job: "*" }, "Resume all of *", "DELETE /freezes/* {}"],
-    ["revoke", { job: "j", token: "7", reason: "stuck" }, "Revoke", 'POST /locks/j/revoke {"token":7,"force":false}'],
-    ["revoke", { job: "j", token: "7", force: null }, "Revoke", 'POST /locks/j/revoke {"token":7,"force":true}'],
+    ["revoke", { job: "j", token: "1", reason: "stuck" }, "Revoke", 'POST /locks/j/revoke {"token":1,"force":false}'],
+    ["revoke", { job: "j", token: "1", force: null }, "Revoke", 'POST /locks/j/revoke {"token":1,"force":true}'],
     ["drain", { host: "h" }, "Drain", "PUT /hosts/h/drain {}"],
-    ["undrain", { host: "h" }, "Undrain", "DELETE /hosts/h/drain {}"],
+    ["undrain", { host: "d" }, "Undrain", "DELETE /hosts/d/drain {}"],
     ["host rm", { host: "h" }, "Forget", "DELETE /hosts/h {}"],
     ["schedule rm", { job: "j", purge: null }, "Remove", "DELETE /schedules/j?purge=true {}"],
     ["schedule rm", { job: "j", host: "h", timetable: null }, "Remove", "DELETE /schedules/j%40h/timetable {}"],
     ["schedule rm", { job: "j" }, "Remove", "DELETE /schedules/j {}"],
-    ["member rm", { node: "n9" }, "Remove", "DELETE /cluster/members/n9 {}"],
+    ["member rm", { node: "n1" }, "Remove", "DELETE /cluster/members/n1 {}"],
     ["cluster", {}, "#cluster"],
     ["freezes", { job: "j" }, "#cluster"],
     ["hosts", { prefix: "j" }, "#hosts"],
@@ -115,7 +144,11 @@ export async function every_advised_verb_is_a_button_a_link_or_a_command() {
     const source = fs.readFileSync(new URL("../../server/problems/advice.c", import.meta.url), "utf8");
     const verbs = [...source.matchAll(/\[ADVISE_\w+\] = "(.+?)"/g)].map(([, verb]) => verb);
     equal([...new Set(CASES.map(([verb]) => verb))].sort(), [...verbs, "newer verb"].sort(), "the verbs with a case");
-    const { nodes: { n1: at } } = await order("single");
+    const at = await rollingJob(["h"], "@manual"); // a dialog sends nothing unless its subject exists
+    await request("POST", `${at}/locks/j`, { holder: "h", ttl_ms: 600000 });
+    await run(at, "compact@h", "h", await trigger(at, "compact"), { outcome: "failed" });
+    await heartbeat(at, "h", { stopping: true });
+    await request("PUT", `${at}/hosts/d/drain`);
     const page = await open(at);
     await live(page);
     for (const scope of ["j", "j*", "*"]) {

@@ -230,6 +230,9 @@ export async function a_job_is_acknowledged_and_has_a_history_with_days_at_midni
     await run(at, job, "host-a", undefined, { outcome: "failed", exit_code: 3 });
     const page = await open(at);
     await page.goto(`${at}/#/jobs/${job}`);
+    await page.locator("#job dt:text-is('Slots') + dd:text-is('1')").waitFor();
+    const [success, failure] = await page.locator("#job .run").evaluateAll((bars) => bars.map((bar) => parseFloat(bar.style.left)));
+    check(success < failure, `the failure is drawn at ${failure} %, and the success before it at ${success} %`);
     await act(page, "Acknowledge…", "Acknowledge");
     await page.getByText("Acknowledged by ops: “maintenance”.").waitFor();
     await act(page, "End the acknowledgement…", "End the acknowledgement");

@@ -60,7 +60,15 @@ export async function a_last_page_that_empties_gives_way_to_the_one_before() {
     }
     await page.getByLabel("Search locks").fill("n10");
     await shows("#locks .name", names(10));
+    await request("POST", `${at}/locks/z-last`, { holder: "web-7", ttl_ms: 600000 });
+    for (const [text, wanted] of [["WEB-", "z-last"], ["149", "n149"]]) {
+        await page.getByLabel("Search locks").fill(text);
+        await shows("#locks .name", [wanted]);
+    }
+    await request("POST", `${at}/acquisitions`, { locks: names(1000).map((id) => ({ schedule_id: `m${id}`, idempotency_key: id, holder: "h", ttl_ms: 600000 })) });
+    await page.getByLabel("Search locks").fill("z-");
+    await shows("#locks .name", ["z-last"]);
     await page.getByLabel("Search locks").fill("no such lock");
-    await page.getByText("No held lock’s name starts like that.").waitFor();
+    await page.getByText("No held lock matches. There are more than 1,000 locks.").waitFor();
     await close(page);
 }

@@ -78,11 +78,15 @@ export async function a_round_is_rerun_on_one_host_or_on_all() {
     await run(at, "compact@db-1", "db-1", occurrenceOf(planned), SUCCEEDED);
     await run(at, "compact@db-2", "db-2", occurrenceOf(planned), { outcome: "failed" });
     const page = await open(`${at}/#/jobs/compact`);
+    const lastSuccess = region(page, "Details").getByText("Last success");
+    await region(page, "Details").waitFor();
+    equal(await lastSuccess.count(), 0, "successes of a job whose only round has failed");
     await act(page, RERUN, "Rerun", turn(page, "db-2"));
     const [rerun] = await firingsOf(at, "compact@db-2");
     equal([Date.parse(rerun.rerun_of), (await firingsOf(at, "compact@db-1")).length], [planned.getTime(), 1], "the rerun, and db-1's firings");
     await run(at, "compact@db-2", "db-2", rerun.occurrence, SUCCEEDED, { reruns: true });
     await showsTurns(page, ["db-1 succeeded", "db-2 succeeded"]);
+    await lastSuccess.waitFor();
     await region(page, "Rounds").getByRole("button", { name: /^rerun of/ }).click();
     await page.getByRole("button", { name: "Show the current round" }).waitFor();
     await showsTurns(page, ["db-1 succeeded", "db-2 succeeded"]);

@@ -1,8 +1,10 @@
-// What admins do here: stop or acknowledge a job; revoke a lock; drain or forget a host.
+// What admins do here: stop, acknowledge or remove a job; revoke a lock; drain or forget a host.
 import { ask, OWN_ORIGIN } from "./api.js";
 import { countdown } from "./clock.js";
+import { confirmAction } from "./confirm.js";
 import { field, question, whoAndWhy } from "./dialog.js";
 import { el } from "./dom.js";
+import { acknowledgementOf, drainOf, problemOf, remainsOf, replacedDrainOf, useOf, workOf } from "./subjects.js";
 
 const HOUR_MS = 3600000;
 const LENGTHS = [
@@ -12,6 +14,8 @@ const LENGTHS = [
 
 export const lengthField = (...first) => field("Duration", "ttl_ms", el("select", {}, ...first,
     ...LENGTHS.map(([name, ms]) => el("option", { value: ms, selected: first.length === 0 && ms === HOUR_MS }, name))));
+
+export const schedulePath = (id) => `/schedules/${encodeURIComponent(id)}`;
 
 export const putFreeze = (scope, body) => ask("PUT", `/freezes/${encodeURIComponent(scope)}`, body);
 
@@ -59,30 +63,28 @@ export function askRevoke(lock, remaining, done) {
     look();
 }
 
-export function askAck(id, done) {
-    question(`Acknowledge ${id}`, {
+export function askAck(job, done) {
+    confirmAction(`Acknowledge ${job.id}`, problemOf(job), {
         content: [
             el("p", {}, "The causes and hosts shown now raise no alert. Any other is a new problem. The job keeps running, and no halt ends."),
             lengthField(el("option", { value: "" }, "Until its next success, for a week at most")),
             ...whoAndWhy(),
         ],
         verb: "Acknowledge",
-        act: ({ actor, reason, ttl_ms }) =>
-            ask("PUT", `/schedules/${encodeURIComponent(id)}/ack`, { actor, reason, ...(ttl_ms && { ttl_ms: Number(ttl_ms) }) }).then(done),
-    });
+        act: ({ actor, reason, ttl_ms }) => ask("PUT", `${schedulePath(job.id)}/ack`, { actor, reason, ...(ttl_ms && { ttl_ms: Number(ttl_ms) }) }),
+    }, done);
 }
 
-export function askUnack(id, done) {
-    question(`End the acknowledgement of ${id}`, {
+export function askUnack(job, done) {
+    confirmAction(`End the acknowledgement of ${job.id}`, acknowledgementOf(job), {
         content: [el("p", {}, "Its problem counts again, and is notified."), ...whoAndWhy(false)],
         verb: "End the acknowledgement",
-        act: (values) => remove(`/schedules/${encodeURIComponent(id)}/ack`, values).then(done),
-    });
+        act: (values) => remove(`${schedulePath(job.id)}/ack`, values),
+    }, done);
 }
 
-export function askStop({ id, job }, done) {
-    const name = encodeURIComponent(id);
-    question(`Stop ${id}`, {
+export function askStop(job, done) {
+    confirmAction(`Stop ${job.id}`, workOf(job.id), {
         content: [
             el("p", {}, "Revokes the lock wherever the job runs, and the run counts as failed. The agent and baton run then end the job. ",
                 "A script keeps running until you end it on its host."),
@@ -93,36 +95,50 @@ export function askStop({ id, job }, done) {
         ],
         verb: "Stop",
         isDanger: true,
-        act: ({ actor, reason }) => ask("POST", `/schedules/${name}/stop`, { actor, reason }).then(done),
-    });
+        act: ({ actor, reason }) => ask("POST", `${schedulePath(job.id)}/stop`, { actor, reason }),
+    }, done);
+}
+
+export function askPurge(id, done) {
+    confirmAction(`Remove ${id} and its history`, useOf(id), {
+        content: [
+            el("p", {}, "Deletes its policy, timetable and history. A host that still starts the job brings it back."),
+            el("p", { class: "warning" }, "This cannot be undone. Such a host can also run a firing again that has already succeeded."),
+            ...whoAndWhy(false),
+        ],
+        verb: "Remove",
+        isDanger: true,
+        act: (values) => remove(`${schedulePath(id)}?purge=true`, values),
+    }, done);
 }
 
 export function askDrain(host, done) {
-    question(`Drain ${host}`, {
+    confirmAction(`Drain ${host}`, replacedDrainOf(host), {
         content: [
             el("p", {}, "The host gets no new locks, so other hosts take its firings, and rolling jobs go on without it. Jobs that run there finish."),
             lengthField(el("option", { value: "" }, "Until it is undrained")),
             ...whoAndWhy(),
         ],
         verb: "Drain",
-        act: ({ actor, reason, ttl_ms }) => putDrain(host, { actor, reason, ...(ttl_ms && { ttl_ms: Number(ttl_ms) }) }).then(done),
-    });
+        act: ({ actor, reason, ttl_ms }) => putDrain(host, { actor, reason, ...(ttl_ms && { ttl_ms: Number(ttl_ms) }) }),
+    }, done);
 }
 
-export function askUndrain(host, done) {
-    question(`Undrain ${host}`, {
+/** `seen` is the host as the page shows it, if it does. */
+export function askUndrain(host, done, seen) {
+    confirmAction(`Undrain ${host}`, drainOf(host, seen), {
         content: [el("p", {}, "The host can start jobs again immediately."), ...whoAndWhy(false)],
         verb: "Undrain",
-        act: (values) => remove(`/hosts/${encodeURIComponent(host)}/drain`, values).then(done),
-    });
+        act: (values) => remove(`/hosts/${encodeURIComponent(host)}/drain`, values),
+    }, done);
 }
 
 export function askForget(host, done) {
-    question(`Forget ${host}`, {
+    confirmAction(`Forget ${host}`, remainsOf(host), {
         content: [el("p", {}, "Removes the host’s agents that are not up, and their declarations. No lock ends. An agent that starts again reappears."),
             ...whoAndWhy(false)],
         verb: "Forget",
         isDanger: true,
-        act: (values) => remove(`/hosts/${encodeURIComponent(host)}`, values).then(done),
-    });
+        act: (values) => remove(`/hosts/${encodeURIComponent(host)}`, values),
+    }, done);
 }

@@ -1,6 +1,6 @@
 // The last things that happened, newest first.
 import { moment } from "./clock.js";
-import { bounded, el, put, Rows } from "./dom.js";
+import { bounded, el, loading, put, Rows, setText } from "./dom.js";
 import { explained, isExcused, plannedText, problemText, tookText, UNREPORTED } from "./firings.js";
 import { holderName } from "./holders.js";
 import { reasonSuffix } from "./reasons.js";
@@ -64,7 +64,7 @@ export class Activity {
         this.events = [];
         this.number = 0;
         this.isDrawn = true;
-        this.note = el("p", { class: "quiet" }, "No recent events.");
+        this.note = el("p", { class: "quiet" }, loading());
         this.list = el("ol", { class: "activity" });
         this.rows = new Rows(this.list, (event) => this.makeRow(event));
         put(place, this.note, this.list);
@@ -100,6 +100,7 @@ export class Activity {
 
     draw() {
         this.isDrawn = true;
+        setText(this.note, "No recent events.");
         this.note.hidden = this.events.length > 0;
         this.rows.show(this.events.slice(0, SHOWN), (event) => event.number);
     }

@@ -99,17 +99,13 @@ export async function refusal(response) {
  */
 export async function ask(method, path, body = null, more = method === "GET" ? {} : OWN_ORIGIN) {
     const began = performance.now();
-    let response;
-    try {
-        response = await fetch(ROOT + path, {
-            method,
-            headers: headers(body === null ? more : { ...more, "Content-Type": "application/json" }),
-            body: body === null ? null : JSON.stringify(body),
-            signal: AbortSignal.timeout(TIMEOUT_MS),
-        });
-    } catch {
-        throw method === "GET" ? silence() : uncertainty(0);
-    }
+    const lost = () => Promise.reject(method === "GET" ? silence() : uncertainty(0));
+    const response = await fetch(ROOT + path, {
+        method,
+        headers: headers(body === null ? more : { ...more, "Content-Type": "application/json" }),
+        body: body === null ? null : JSON.stringify(body),
+        signal: AbortSignal.timeout(TIMEOUT_MS),
+    }).catch(lost);
     noteDate(response.headers.get("Date"));
     const kind = response.headers.get("Content-Type") ?? "";
     if (method !== "GET" && (response.status === 504 || (response.status >= 500 && !kind.includes("json")))) {
@@ -121,8 +117,14 @@ export async function ask(method, path, body = null, more = method === "GET" ? {
     if (method === "GET" && !kind.includes("json")) { // such as a proxy's login page
         throw new Problem(response.status, unexpected(response));
     }
-    return { began, value: kind.includes("json") ? await response.json() : await response.text() };
+    return { began, value: await (kind.includes("json") ? response.json() : response.text()).catch(lost) };
 }
+
+/** A read that reflects every write before it, and so fails without a leader. */
+export const readCurrent = async (path, query = {}) => (await ask("GET", where(path, query))).value;
+
+/** Like readCurrent(), but null if there is no such thing. */
+export const find = (path) => readCurrent(path).catch((problem) => (problem.code === "not_found" ? null : Promise.reject(problem)));
 
 /** A read that is also answered without a leader: then by what this node knows, and `isOld` is true. */
 export async function read(path, query) {

@@ -44,7 +44,7 @@ export class Axis {
         return Number(this.select.value);
     }
 
-    /** {from, now, to} for the lanes; the labels follow. */
+    /** {from, now, to} and the width in pixels, for the lanes; the labels follow. */
     move() {
         const now = nodeNow();
         const at = (part) => now + ((part - PAST) * this.length) / PAST;
@@ -55,11 +55,12 @@ export class Axis {
             return span;
         };
         const hour = (part) => label(at(part), new Date(at(part)).toLocaleString([], HOUR_FORMAT), part === 0 ? "first" : part === PARTS ? "last" : null);
-        const labelMs = ((to - from) * LABEL_PX) / (this.track.clientWidth || NARROW_PX);
+        const width = this.track.clientWidth || NARROW_PX;
+        const labelMs = ((to - from) * LABEL_PX) / width;
         const days = () => midnights(from, to - labelMs, Math.ceil(labelMs / DAY_MS)).filter((ms) => ms < now - 1.3 * labelMs || ms > now + 0.3 * labelMs)
             .map((ms) => label(ms, new Date(ms).toLocaleString([], DAY_FORMAT), "day"));
         put(this.track, ...(this.length > DAY_MS ? days() : [0, 1, 2, PARTS].map(hour)), label(now, "now", "now"));
-        return { from, now, to };
+        return { from, now, to, width };
     }
 
     /** Until the reader chooses: the shortest window in which half of `jobs` show their next firing or, without one, their last run. */

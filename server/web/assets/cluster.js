@@ -1,6 +1,6 @@
 // The members, as the node that this page came from sees them.
 import { ask } from "./api.js";
-import { el, put } from "./dom.js";
+import { el, loading, put } from "./dom.js";
 
 function lag(node, leaderIndex, isLeader) {
     if (!node.reachable) {
@@ -44,6 +44,7 @@ function unknown(cluster, own) {
 export class Cluster {
     constructor(place) {
         this.place = place;
+        put(place, loading());
     }
 
     /** The health of this node with the members beside it. */

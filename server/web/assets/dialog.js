@@ -42,12 +42,31 @@ export function whoAndWhy(required = true) {
 /** The attributes that disable a button whose action the token doesn't allow. */
 export const adminOnly = () => (mayAct() ? {} : { disabled: true, title: "This needs an API token with the role admin." });
 
+/** An action often removes its own button, at the next refresh. If the button still has the focus then, the page's heading gets it. */
+function keepFocus(opener) {
+    const check = () => {
+        if (document.activeElement !== opener) {
+            observer.disconnect();
+        }
+        if (document.activeElement === document.body && !opener.isConnected) {
+            document.querySelector("main > :not([hidden]) h2[tabindex]")?.focus({ preventScroll: true });
+        }
+    };
+    const observer = new MutationObserver(check);
+    observer.observe(document.body, { childList: true, subtree: true });
+    check();
+}
+
 /** Shows `content` until it is closed; the focus then goes back to where it was. */
 function show(title, ...content) {
+    const opener = document.activeElement;
     const heading = el("h2", { id: "dialog-title" }, title);
     const close = el("button", { type: "button", class: "close", "aria-label": "Close", on: { click: () => dialog.close() } }, "×");
     const dialog = el("dialog", { "aria-labelledby": "dialog-title" }, el("header", {}, heading, close), ...content);
-    dialog.addEventListener("close", () => dialog.remove());
+    dialog.addEventListener("close", () => {
+        dialog.remove();
+        keepFocus(opener);
+    });
     document.body.append(dialog);
     dialog.showModal();
     return dialog;

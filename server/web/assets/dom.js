@@ -63,6 +63,9 @@ export function bounded(...children) {
     return element;
 }
 
+/** Stands in for a view until its data is there. */
+export const loading = () => el("span", { class: "quiet loading" }, "Loading…");
+
 /** For names, which a phone must not correct. */
 export const searchField = (label, placeholder, input) => el("input", {
     type: "search", "aria-label": label, placeholder, autocomplete: "off", autocapitalize: "off", spellcheck: "false", maxlength: 256, on: { input },

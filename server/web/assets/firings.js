@@ -216,8 +216,14 @@ export function notesOf(firing) {
     ];
 }
 
+/**
+ * The number is taken from the fencing tokens. It is 0 for a planned firing.
+ * @param {Entry} entry
+ */
+export const triggerNumber = (entry) => Number(/^trigger-(\d+)$/.exec(entry.occurrence)?.[1] ?? 0);
+
 /** @param {Entry} entry */
-const isTrigger = (entry) => /^trigger-\d+$/.test(entry.occurrence);
+const isTrigger = (entry) => triggerNumber(entry) > 0;
 
 /**
  * The name that `baton run --occurrence` needs, while a host can still take the trigger.

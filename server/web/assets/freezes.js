@@ -2,13 +2,13 @@
 import { read } from "./api.js";
 import { countdown } from "./clock.js";
 import { adminOnly } from "./dialog.js";
-import { bounded, el, patch, put, Rows, setText } from "./dom.js";
+import { bounded, el, loading, patch, put, Rows, setText } from "./dom.js";
 import { askResume } from "./unpausing.js";
 
 export class Freezes {
     constructor(place, { changed }) {
         this.changed = changed;
-        this.note = el("p", { class: "quiet" });
+        this.note = el("p", { class: "quiet" }, loading());
         this.list = el("ul", { class: "freezes" });
         this.rows = new Rows(this.list, (freeze) => this.makeRow(freeze));
         put(place, this.note, this.list);
@@ -28,18 +28,17 @@ export class Freezes {
 
     makeRow(first) {
         let freeze = first;
-        const why = el("span", { class: "why" });
-        const left = el("span", { class: "left" });
-        const end = el("button", {
-            type: "button", "aria-label": `End the pause of ${freeze.scope}`, ...adminOnly(),
-            on: { click: () => askResume(freeze.scope, this.changed) },
-        }, "End…");
-        const element = el("li", {}, el("span", { class: "scope" }, freeze.scope), left, end, why);
+        const element = el("li");
         const fill = (newer) => {
             freeze = newer;
-            patch(why, bounded(`${freeze.reason} (${freeze.actor})`));
+            patch(element, el("span", { class: "scope" }, freeze.scope), el("span", { class: "left" }),
+                el("button", {
+                    type: "button", "aria-label": `End the pause of ${freeze.scope}`, ...adminOnly(),
+                    on: { click: () => askResume(freeze.scope, this.changed) },
+                }, "End…"),
+                el("span", { class: "why" }, bounded(`${freeze.reason} (${freeze.actor})`)));
         };
-        return { element, fill, tick: (now) => setText(left, `${countdown(freeze.deadline - now)} left`) };
+        return { element, fill, tick: (now) => setText(element.querySelector(".left"), `${countdown(freeze.deadline - now)} left`) };
     }
 
     tick() {

@@ -147,8 +147,10 @@ function chart(rows) {
  * @param {Row} row
  * @param {Firing[]} linkable the firings among which reruns and their originals are linked
  * @param {Rerun | null} rerun
+ * @param {Set<string>} [members] the hosts that a rolling job has now
  */
-function tableRow({ at, host, result, tookMs, hasOutlivedLock, lateMs, notes, message, firing }, linkable, rerun) {
+function tableRow({ at, host, result, tookMs, hasOutlivedLock, lateMs, notes, message, firing }, linkable, rerun, members) {
+    const canRerun = firing && !firing.ahead && (!firing.host || members?.has(firing.host));
     const links = firing ? rerunLinks(firing, linkable, (occurrence) => document.getElementById(`firing-${occurrence}`)?.focus()) : [];
     return el("tr", firing && linkable.includes(firing) && links.length > 0 ? { id: `firing-${firing.occurrence}`, tabindex: "-1" } : {},
         el("td", { title: firing && `Planned for ${plannedText(firing)}` }, moment(at)),
@@ -157,7 +159,7 @@ function tableRow({ at, host, result, tookMs, hasOutlivedLock, lateMs, notes, me
         el("td", {}, tookMs >= 0 && tookText(tookMs, hasOutlivedLock)),
         el("td", { class: "delay quiet" }, lateMs >= LATE_MS && duration(lateMs)),
         detailsCell([...notes, ...links], message),
-        rerun && el("td", { class: "do" }, firing && !firing.ahead && rerunButton(firing, (instant) => rerun(instant, firing.host))));
+        rerun && el("td", { class: "do" }, canRerun && rerunButton(firing, (instant) => rerun(instant, firing.host))));
 }
 
 /**
@@ -177,5 +179,5 @@ export function historyParts({ id, firings, runs, actions, rounds }, rerun) {
     const linkable = firings.filter((firing) => !firing.host); // the turns of a round share an occurrence
     const title = inRound.size > 0 ? "History, without the selected round" : "History";
     const columns = ["Start", "Host", "Result", "Duration", "Late", "Details", ...(rerun ? ["Actions"] : [])];
-    return [shown.length > 0 && scrolling(title, columns, shown.map((row) => tableRow(row, linkable, rerun))), chart(rows)];
+    return [shown.length > 0 && scrolling(title, columns, shown.map((row) => tableRow(row, linkable, rerun, rounds?.members))), chart(rows)];
 }

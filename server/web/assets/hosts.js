@@ -2,8 +2,8 @@
 import { askDrain, askForget, askUndrain } from "./actions.js";
 import { moment } from "./clock.js";
 import { adminOnly } from "./dialog.js";
-import { bounded, el, patch, put, Rows, setText, table } from "./dom.js";
-import { holderName } from "./holders.js";
+import { bounded, el, loading, patch, put, Rows, setText, table } from "./dom.js";
+import { describeDrain, holderName } from "./holders.js";
 import { Pager } from "./pager.js";
 import { jobLink, readLocal, stateChip } from "./status.js";
 import { Totals } from "./totals.js";
@@ -13,11 +13,12 @@ import { Totals } from "./totals.js";
  * @property {string} name
  * @property {string} state
  * @property {string | null} since
- * @property {{actor: string | null, reason: string | null, expires_at: string | null} | null} drain
+ * @property {{actor: string | null, reason: string | null, created_at: string, expires_at: string | null} | null} drain
  * @property {string} [phase] while it reboots for a job
  * @property {string} [phase_since]
  * @property {string | null} version
  * @property {number} job_count
+ * @property {string[]} jobs
  * @property {{schedule_id: string}[]} running
  * @property {{id: string, message: string}[]} cannot_start
  * @property {{name: string, state: string}[]} agents
@@ -31,13 +32,10 @@ const SHOWN = 5; // of a host's running jobs
 
 /** @param {Host} host */
 function notes({ state, since, drain, agents, cannot_start: unstartable, phase, phase_since: phaseSince }) {
-    const drained = drain && [
-        "Drained", drain.actor && ` by ${drain.actor}`, drain.expires_at && ` until ${moment(drain.expires_at)}`, drain.reason && `: ${drain.reason}`,
-    ];
     return [
         phase && el("p", {}, `${phase === "rebooting" ? "Rebooting" : "Verifying"} since ${moment(phaseSince)}`),
         state !== "up" && !phase && since && el("p", {}, `${state === "down" ? "Down" : "Stopped"} since ${moment(since)}`),
-        drained && el("p", {}, bounded(drained.filter(Boolean).join(""))),
+        drain && el("p", {}, bounded(describeDrain(drain))),
         ...agents.filter((agent) => agent.state === "down" && state !== "down" && !phase).map(({ name }) => el("p", { class: "bad" }, `Agent ${name} is down`)),
         ...unstartable.map(({ id, message }) => el("p", { class: "bad" }, "Cannot start ", jobLink(id), `: ${message}`)),
     ];
@@ -55,7 +53,7 @@ export class Hosts {
             this.pager.reset();
             wanted();
         });
-        this.note = el("p", { class: "quiet" });
+        this.note = el("p", { class: "quiet" }, loading());
         this.table = table(["Host", "State", "Version", "Jobs", "Running", "Notes", "Actions"], []);
         this.table.hidden = true;
         this.rows = new Rows(this.table.tBodies[0], (/** @type {Host} */ host) => this.makeRow(host));
@@ -96,11 +94,14 @@ export class Hosts {
     }
 
     /** @param {Host} first */
-    makeRow({ name }) {
+    makeRow(first) {
+        const { name } = first;
+        let shown = first; // a button outlives the data that it was drawn from
         const element = el("tr", { "data-host": name });
-        const button = (/** @type {string} */ verb, /** @type {typeof askDrain} */ act) =>
-            el("button", { type: "button", value: verb, "aria-label": `${verb} ${name}`, ...adminOnly(), on: { click: () => act(name, this.wanted) } }, `${verb}…`);
-        const fill = (/** @type {Host} */ host) => patch(element,
+        const button = (/** @type {string} */ verb, /** @type {typeof askUndrain} */ act) => el("button", {
+            type: "button", value: verb, "aria-label": `${verb} ${name}`, ...adminOnly(), on: { click: () => act(name, this.wanted, shown) },
+        }, `${verb}…`);
+        const draw = (/** @type {Host} */ host) => patch(element,
             el("th", { scope: "row" }, holderName(name)),
             el("td", {}, stateChip(host.phase ?? host.state, HOST_STATES), host.drain && stateChip("drained", HOST_STATES)),
             el("td", { class: "quiet" }, host.version),
@@ -110,6 +111,10 @@ export class Hosts {
             el("td", { class: "details" }, ...notes(host)),
             el("td", { class: "do" }, host.agents.some((agent) => agent.state !== "up") && button("Forget", askForget),
                 host.drain === null ? button("Drain", askDrain) : button("Undrain", askUndrain)));
+        const fill = (/** @type {Host} */ host) => {
+            shown = host;
+            draw(host);
+        };
         return { element, fill };
     }
 }

@@ -1,23 +1,23 @@
 // The page of one job, at #/jobs/ID: its state and last error, its hosts, its firings or rounds, and what an admin can do to it.
-import { askAck, askRevoke, askStop, askUnack } from "./actions.js";
+import { askAck, askPurge, askRevoke, askStop, askUnack } from "./actions.js";
 import { advice } from "./advice.js";
 import { read } from "./api.js";
 import { Axis } from "./axis.js";
 import { duration, endOf, fromNow, moment, zonedMoment } from "./clock.js";
 import { adminOnly } from "./dialog.js";
-import { bounded, el, patch, put } from "./dom.js";
+import { bounded, el, loading, patch, put } from "./dom.js";
 import { errorOf, explained, problemText, runResult, UNREPORTED } from "./firings.js";
 import { historyParts, listActions } from "./history.js";
 import { holderName } from "./holders.js";
 import { HOST_STATES } from "./hosts.js";
 import { lane } from "./lane.js";
-import { askPause } from "./pausing.js";
+import { askPause, describePause, readPauses } from "./pausing.js";
 import { reasonSuffix } from "./reasons.js";
 import { askTrigger } from "./rerun.js";
-import { readFormerTurns, readRounds, Rounds } from "./rounds.js";
-import { causeText, findJob, findJobOfMember, isRolling, JOB_STATES, jobLink, jobUrl, readLocal, stateChip } from "./status.js";
+import { lastSuccessOf, readFormerTurns, readRounds, Rounds } from "./rounds.js";
+import { causeText, findJob, findJobOfMember, hasAgent, isRolling, JOB_STATES, jobLink, jobUrl, readLocal, stateChip } from "./status.js";
 import { findMemberTimetable, findTimetable, listFirings, timetableFacts } from "./timetables.js";
-import { askResume, cancelButton } from "./unpausing.js";
+import { askResume, cancelButton, resumeButton } from "./unpausing.js";
 
 /** @typedef {import("./status.js").Job} Job */
 /** @typedef {{holder: string, token: number, acquired_at: string, revoking: boolean, release?: boolean, metadata: object | null, remaining_ms: number | null,
@@ -38,13 +38,15 @@ async function findPolicy(id) {
 async function readJob(id, round) {
     const name = encodeURIComponent(id);
     const { value: lock, began } = await read(`/locks/${name}`, {}); // first, because it rejects a malformed id most clearly
-    const [job, history, policy, timetable, firings, actions] = await Promise.all([
+    const [job, history, policy, timetable, firings, actions, pauses] = await Promise.all([
         findJob(id), readLocal(`/schedules/${name}/runs`), findPolicy(id), findTimetable(id), listFirings(id), listActions(id),
+        readPauses({ planned: false, prefix: id }, readLocal),
     ]);
     const member = isRolling(job) ? await findMemberTimetable(id) : null;
     const formerTurns = job === undefined ? await readFormerTurns(id) : [];
     return {
         id, job, policy, began, actions,
+        pauses: pauses.filter(({ scope }) => scope === id || scope === `${id}*` || (isRolling(job) && scope.startsWith(`${id}@`))),
         timetable: member ?? timetable,
         firings: job && isRolling(job) ? job.recent : [...firings, ...formerTurns],
         rounds: job && isRolling(job) ? await readRounds(job, member?.schedule_id, round) : null,
@@ -90,6 +92,17 @@ function haltText({ id, halt, cause }) {
     return el("p", { class: "halt" }, !isCause && [`Halted since ${moment(halt.since)} by ${host}`, ...where, `: ${explained(halt.reason)}. `],
         `The other hosts wait until ${isCause ? host : "it"} `,
         halt.reason === "host_down" ? "is up again, drained or forgotten." : "succeeds or you end the halt.");
+}
+
+/**
+ * The pauses that the job's state does not name: those of single hosts, and those that end before another one.
+ * @param {Known} known
+ * @param {() => void} changed
+ */
+function otherPauses({ job, pauses }, changed) {
+    const others = pauses.filter(({ scope }) => scope !== job?.freeze?.scope);
+    return others.length > 0 && el("section", { class: "callout warn", "aria-label": "Pauses" },
+        ...others.map((pause) => el("p", {}, bounded(`${pause.scope}: ${describePause(pause)}`), " ", resumeButton(pause.scope, changed))));
 }
 
 /**
@@ -153,15 +166,17 @@ function constraintFacts(job) {
 }
 
 /** @param {Known} known */
-function facts({ job, policy, timetable, waiting }) {
+function facts({ job, policy, timetable, rounds, runs, waiting }) {
     const estimate = job?.estimated_duration_ms || policy?.estimated_duration_ms;
-    const success = job?.last_success_at ?? policy?.last_success_at;
+    const success = rounds ? lastSuccessOf(rounds) : job?.last_success_at ?? policy?.last_success_at;
+    const slots = policy?.slots ?? (timetable === null && runs.length > 0 && 1);
     const ms = (/** @type {number | null | undefined} */ value) => typeof value === "number" && duration(value);
     return [
         ...fact("Description", job?.description ?? policy?.description),
         ...(timetable === null ? [] : timetableFacts(timetable).flatMap((pair) => fact(...pair))),
         ...(job ? constraintFacts(job) : []),
-        ...fact("Last success", success ? `${moment(success)} (${fromNow(success)})` : job && "never", job?.unreported && !job.released && `, ${UNREPORTED}`),
+        ...fact("Last success", success ? `${moment(success)} (${fromNow(success)})` : job && !rounds && "never",
+            job?.unreported && !job.released && `, ${UNREPORTED}`),
         ...fact("Last run", job?.released && UNREPORTED),
         ...fact("Usual duration", ms(job?.usual_duration_ms ?? policy?.duration_p50_ms),
             policy?.duration_p99_ms > 0 && `, 99th percentile ${ms(policy.duration_p99_ms)}`),
@@ -169,6 +184,7 @@ function facts({ job, policy, timetable, waiting }) {
             policy?.estimate_risky && el("span", { class: "chip warn" }, "too short: raise it")),
         ...fact("Expected every", ms(policy?.expected_every_ms)),
         ...fact("Group", job?.group ?? policy?.group),
+        ...fact("Slots", !rounds && slots && String(slots)),
         ...fact("Waiters", waiting > 0 && String(waiting)),
         ...fact("Defined in", job?.source && el("code", {}, job.source)),
     ];
@@ -236,7 +252,8 @@ export class JobPage {
         this.id = id;
         this.known = null;
         put(this.heading, id);
-        [this.state, this.buttons, this.above, this.details, this.below].forEach((element) => put(element));
+        [this.state, this.buttons, this.details, this.below].forEach((element) => put(element));
+        put(this.above, loading());
         this.rounds.reset();
         this.timeline.hidden = true;
     }
@@ -261,7 +278,8 @@ export class JobPage {
         const details = [...locks.flatMap((lock) => this.lockFacts(lock)), ...facts(this.known)];
         patch(this.state, job && stateChip(job.state));
         patch(this.buttons, ...(job === undefined ? [] : this.actions(job, this.known)));
-        patch(this.above, job === undefined && noJob(this.known), job && problemParts(job, this.changed), job && lastError(job));
+        patch(this.above, job === undefined && noJob(this.known), job && problemParts(job, this.changed), otherPauses(this.known, this.changed),
+            job && lastError(job));
         this.rounds.draw(job, rounds);
         patch(this.details, details.length > 0 && part("Details", el("dl", {}, ...details)), job && plannedPauses(job, this.changed));
         this.timeline.hidden = !job; // the axis measures its width
@@ -288,13 +306,14 @@ export class JobPage {
         const isActive = locks.some((lock) => !lock.revoking && lock.remaining_ms !== null) || (isRolling(job) && (job.holders.length || job.round?.waiting))
             || (locks.length === 0 && firings.some((firing) => firing.state === "open" && !firing.ahead && firing.pending_reason !== "skipped"));
         return [
-            job.acknowledgement ? this.button("End the acknowledgement…", (known) => askUnack(known.id, this.changed))
-                : JOB_STATES[job.state] === "bad" && this.button("Acknowledge…", (known) => askAck(known.id, this.changed)),
+            job.acknowledgement ? this.button("End the acknowledgement…", (known) => askUnack(known.job, this.changed))
+                : JOB_STATES[job.state] === "bad" && this.button("Acknowledge…", (known) => askAck(known.job, this.changed)),
             job.freeze && this.button("Resume…", (known) => askResume(known.job?.freeze?.scope ?? known.id, this.changed)),
-            this.button("Pause…", (known) => askPause(known.job ?? known, this.changed)),
-            this.button("Stop…", (known) => askStop(known, this.changed), { disabled: !isActive }),
+            this.button("Pause…", (known) => askPause(known, this.changed)),
+            this.button("Stop…", (known) => askStop(known.job, this.changed), { disabled: !isActive }),
             this.button("Rerun…", (known) => askTrigger(known, this.changed),
                 timetable === null ? { disabled: true, title: "Only a job with a timetable can be triggered." } : {}),
+            !hasAgent(job) && this.button("Remove…", (known) => askPurge(known.id, this.changed)),
         ];
     }
 

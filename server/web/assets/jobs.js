@@ -1,7 +1,7 @@
 // The list of jobs: totals, search, and one page of rows with problems first. Only that page is fetched and rendered.
 import { Axis } from "./axis.js";
 import { fromNow, moment } from "./clock.js";
-import { el, patch, put, Rows, searchField, setText } from "./dom.js";
+import { el, loading, patch, put, Rows, searchField, setText } from "./dom.js";
 import { errorOf, UNREPORTED } from "./firings.js";
 import { isPausedAt, lane } from "./lane.js";
 import { Pager } from "./pager.js";
@@ -61,7 +61,7 @@ export class Jobs {
         this.search = searchField("Search jobs", "Search", restart);
         this.axis = new Axis(() => this.draw());
         this.span = this.axis.move();
-        this.note = el("p", { class: "quiet", role: "status" });
+        this.note = el("p", { class: "quiet", role: "status" }, loading());
         const list = el("ul", { class: "lanes" });
         this.rows = new Rows(list, (/** @type {Job} */ job) => this.makeRow(job));
         this.table = el("div", { hidden: true }, this.axis.labels, list, legend());
@@ -93,8 +93,8 @@ export class Jobs {
     }
 
     draw() {
+        this.table.hidden = this.jobs.length === 0; // first, because the axis measures its width
         this.span = this.axis.move();
-        this.table.hidden = this.jobs.length === 0;
         this.rows.show(this.jobs, (/** @type {Job} */ job) => job.id);
     }
 

@@ -6,6 +6,8 @@ import { isExcused, plannedText, problemText, tookMsOf, tookText, UNREPORTED } f
 const KEPT = 16; // runs of a schedule that the cluster remembers
 const LISTED = 20; // past and planned firings that a job's status has at most
 const SHARED = 100; // past firings that the hosts of a rolling job have together
+const BAR_PX = 4; // the least widths of a bar in timeline.css, without a mark and with one
+const MARK_PX = 13;
 const MARKS = { running: "▸", failed: "✕", expired: "✕", revoked: "!", abandoned: "–" };
 
 function recordText(record) {
@@ -36,6 +38,17 @@ function position(element, [began, ended], { from, to }) {
     return element;
 }
 
+/**
+ * A short run is drawn wider than it was. Its bar grows to the left, and pushes an earlier bar of another result along, so that both
+ * stay visible and in order. `next` is the following run on its track.
+ */
+function makeRoom({ bar, state }, next, lanePx) {
+    const least = (100 * (MARKS[state] ? MARK_PX : BAR_PX)) / lanePx;
+    const growth = MARKS[state] && state !== "running" ? Math.max(0, least - parseFloat(bar.style.width)) : 0;
+    const limit = next ? parseFloat(next.bar.style.left) - (next.state === state ? 0 : least) : Infinity;
+    bar.style.left = `${Math.min(parseFloat(bar.style.left) - growth, limit).toFixed(2)}%`;
+}
+
 /** Runs that overlap, where a job has slots, get a part of the lane's height each. */
 function bars(runs, span) {
     const ends = []; // of the last run on each track
@@ -45,17 +58,19 @@ function bars(runs, span) {
         ends[track] = time[1];
         return { run, time, track };
     });
-    return placed.map(({ run, time, track }) => {
+    const following = []; // on each track
+    return placed.toReversed().map(({ run, time, track }) => {
         const bar = el("span", { class: `run ${run.released ? "ended" : run.state}`, title: recordText(run) },
             el("span", { class: "who" }, run.holder), MARKS[run.state] && el("span", { class: "mark" }, MARKS[run.state]));
         bar.style.top = `${(100 * track) / ends.length}%`;
         bar.style.height = `${100 / ends.length}%`;
         const shown = position(bar, time, span);
-        if (shown && MARKS[run.state] && run.state !== "running") { // a mark widens its bar to the left, so the next run stays visible
-            bar.style.left = `calc(${bar.style.left} - max(0px, var(--mark-width) - ${bar.style.width}))`;
+        if (shown) {
+            makeRoom({ bar, state: run.state }, following[track], span.width);
+            following[track] = { bar, state: run.state };
         }
         return shown;
-    });
+    }).reverse();
 }
 
 /** Whether older records than those in `recent` may have existed. */

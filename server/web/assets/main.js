@@ -1,6 +1,6 @@
 // Puts the page together: which view the URL selects, which view asks again when, and what an event means to each.
 import { Activity } from "./activity.js";
-import { hasToken, silence } from "./api.js";
+import { hasToken, mayAct, noteRole, silence } from "./api.js";
 import { Attention } from "./attention.js";
 import { Cluster, linked } from "./cluster.js";
 import { Connection, unreachable } from "./connection.js";
@@ -160,10 +160,22 @@ async function loadCluster() {
         problems.set("cluster", silence());
         showCurrency();
     }, PATIENCE_MS);
-    const { health, cluster: { nodes } } = await cluster.load().finally(() => clearTimeout(overdue));
+    const { health, cluster: { nodes, token_role: role } } = await cluster.load().finally(() => clearTimeout(overdue));
     setText(place("node"), `${health.node} · ${health.version}`);
     const reasons = health.details.filter(({ note }) => !note);
     attention.know({ reasons, others: linked(nodes, health.node) });
+    const couldAct = mayAct();
+    noteRole(role);
+    if (mayAct() !== couldAct) {
+        showRole();
+        all();
+    }
+}
+
+/** The other buttons follow when their views load. */
+function showRole() {
+    Object.assign(place("freeze"), { disabled: false, title: "" }, adminOnly());
+    attention.know({ mayAct: mayAct() });
 }
 
 // ---- what happens ----
@@ -205,9 +217,9 @@ function heard(kind, data) {
 function linkChanged(why) {
     streamProblem = why;
     doubt();
-    Object.assign(place("freeze"), adminOnly());
+    showRole();
     place("token").hidden = !connection.wantsToken;
-    place("sign-out").hidden = !hasToken();
+    place("sign-out").hidden = !hasToken() || connection.wantsToken;
     if (connection.isIn) {
         all();
     }

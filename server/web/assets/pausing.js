@@ -1,13 +1,14 @@
 // The dialogs that set a pause or plan one. They refuse the same mistakes as `baton pause`.
 import { lengthField, putFreeze } from "./actions.js";
-import { ask, read } from "./api.js";
+import { ask, read, readCurrent } from "./api.js";
 import { nodeNow, zonedMoment } from "./clock.js";
-import { field, question, whoAndWhy } from "./dialog.js";
-import { bounded, el, setText } from "./dom.js";
+import { confirmAction, haveSameIdentity } from "./confirm.js";
+import { field, whoAndWhy } from "./dialog.js";
+import { el, setText } from "./dom.js";
 import { reasonSuffix } from "./reasons.js";
 
 /** @typedef {{scope: string, actor: string, reason: string, starts_at: string, expires_at: string}} PlannedPause */
-/** @typedef {PlannedPause & {ttl_ms: number, remaining_ms: number}} ListedPause an active one has no `starts_at` */
+/** @typedef {PlannedPause & {ttl_ms: number, remaining_ms: number, created_at: string}} ListedPause an active one has no `starts_at` */
 /** @typedef {{ttl_ms: number, starts_at?: string}} Period */
 /** @typedef {{scope: string, start: string, ttl_ms: string, actor: string, reason: string}} Fields */
 
@@ -16,18 +17,33 @@ const DAY_MS = 86400000;
 /**
  * Reads every page of the active or the planned pauses.
  * @param {{planned: boolean, prefix?: string}} query
- * @returns {Promise<ListedPause[]>}
+ * @param {(path: string, query: object) => Promise<{freezes: ListedPause[], next: string | null}>} reader
  */
-export async function readPauses(query) {
+export async function readPauses(query, reader = (path, page) => read(path, page).then(({ value }) => value)) {
     const pauses = [];
     let after = null;
     do {
-        const { value } = await read("/freezes", { ...query, limit: 1000, after });
-        pauses.push(...value.freezes);
-        after = value.next;
+        const page = await reader("/freezes", { ...query, limit: 1000, after });
+        pauses.push(...page.freezes);
+        after = page.next;
     } while (after !== null);
     return pauses;
 }
+
+/**
+ * @param {string} scope
+ * @param {string | undefined} start of a plan; undefined for the active pause
+ */
+export async function findPause(scope, start) {
+    const pauses = await readPauses({ planned: start !== undefined, prefix: scope.replace("*", "") }, readCurrent);
+    return pauses.find((pause) => pause.scope === scope && pause.starts_at === start);
+}
+
+/** @param {ListedPause} pause */
+export const identityOf = ({ actor, reason, created_at, ttl_ms }) => [actor, reason, created_at, ttl_ms];
+
+/** @param {ListedPause} pause */
+export const describePause = (pause) => `Paused until ${zonedMoment(pause.expires_at)}, by ${pause.actor}${reasonSuffix(pause.reason)}`;
 
 /** @param {PlannedPause} pause */
 export const describePlan = (pause) =>
@@ -80,28 +96,49 @@ async function isUnmatchedPrefix(scope) {
 }
 
 /**
- * A new pause replaces the scope's active pause, and a new plan replaces the scope's plan with the same start.
- * @param {string} scope
- * @param {Period} period
+ * @param {ListedPause} old
+ * @param {Period} period of the pause that would replace it
  */
-async function refuseToShorten(scope, { ttl_ms, starts_at }) {
-    const pauses = await readPauses({ planned: starts_at !== undefined, prefix: scope.replace("*", "") });
-    const old = pauses.find((pause) => pause.scope === scope && pause.starts_at === starts_at);
-    if (old === undefined || (starts_at ? old.ttl_ms : old.remaining_ms) <= ttl_ms) {
-        return;
-    }
+function refusalToShorten(old, { ttl_ms, starts_at }) {
     const [state, remedy] = starts_at ? ["already has a pause planned from that time", "cancel"] : ["is already paused", "end"];
-    throw new Error(`${scope} ${state} until ${zonedMoment(old.expires_at)}, by ${old.actor}${reasonSuffix(old.reason)}. `
-        + `Your pause would shorten that one, so nothing was changed. You can ${remedy} the longer pause under “Pauses” in “Cluster and locks”.`);
+    return (starts_at ? old.ttl_ms : old.remaining_ms) > ttl_ms
+        && `${old.scope} ${state} until ${zonedMoment(old.expires_at)}, by ${old.actor}${reasonSuffix(old.reason)}. `
+        + `Your pause would shorten that one, so nothing was changed. You can ${remedy} the longer pause under “Pauses” in “Cluster and locks”.`;
 }
 
-/** @param {Fields} fields */
-async function setPause(fields) {
-    const { scope, actor, reason } = fields;
-    const period = periodOf(fields);
-    await requireJob(scope);
-    await refuseToShorten(scope, period);
-    await putFreeze(scope, { actor, reason, ...period });
+/**
+ * A new pause replaces the scope's active pause, and a new plan replaces the scope's plan with the same start.
+ * @param {ListedPause | undefined} old
+ * @returns {import("./confirm.js").Sight}
+ */
+function replacementSight(old) {
+    if (old === undefined) {
+        return { identity: null, lines: [] };
+    }
+    const pause = old.starts_at ? "A plan with this start" : "A pause without a start";
+    return {
+        identity: [old.scope, identityOf(old)],
+        lines: [`${pause} replaces the one by ${old.actor}${reasonSuffix(old.reason)}`, `That pause of ${old.scope} lasts until ${zonedMoment(old.expires_at)}.`],
+    };
+}
+
+/**
+ * @param {string} title
+ * @param {{content: unknown[], scope?: string, old?: ListedPause}} dialog without `scope`, its content has a field for that
+ * @param {() => void} done
+ */
+function askToSet(title, { content, scope: fixed, old }, done) {
+    const look = async (/** @type {Fields} */ fields) => {
+        const period = periodOf(fields);
+        await requireJob(fixed ?? fields.scope);
+        const current = await findPause(fixed ?? fields.scope, period.starts_at);
+        return { ...replacementSight(current), refusal: current && refusalToShorten(current, period) };
+    };
+    confirmAction(title, { seen: replacementSight(old), look, isSame: (shown, current) => current.identity === null || haveSameIdentity(shown, current) }, {
+        content: [...content, ...pauseFields()],
+        verb: "Pause",
+        act: (/** @type {Fields} */ fields) => putFreeze(fixed ?? fields.scope, { actor: fields.actor, reason: fields.reason, ...periodOf(fields) }),
+    }, done);
 }
 
 const pauseFields = () => [
@@ -130,26 +167,14 @@ function scopeField() {
 
 /** @param {() => void} done */
 export function askFreeze(done) {
-    question("Pause jobs", {
-        content: [el("p", {}, "No job in the scope starts during the pause. Running jobs continue."), ...scopeField(), ...pauseFields()],
-        verb: "Pause",
-        act: (/** @type {Fields} */ fields) => setPause(fields).then(done),
-    });
+    askToSet("Pause jobs", { content: [el("p", {}, "No job in the scope starts during the pause. Running jobs continue."), ...scopeField()] }, done);
 }
 
 /**
- * @param {Pick<import("./status.js").Job, "id" | "freeze">} job
+ * @param {{id: string, pauses: ListedPause[]}} job with the active pauses that its page shows
  * @param {() => void} done
  */
-export function askPause({ id, freeze }, done) {
-    question(`Pause ${id}`, {
-        content: [
-            el("p", {}, "No host starts the job during the pause. A run that has started continues."),
-            freeze?.scope === id && el("p", { class: "warning" },
-                bounded(`A pause without a start replaces the one by ${freeze.actor}${reasonSuffix(freeze.reason)}`)),
-            ...pauseFields(),
-        ],
-        verb: "Pause",
-        act: (/** @type {Fields} */ fields) => setPause({ ...fields, scope: id }).then(done),
-    });
+export function askPause({ id, pauses }, done) {
+    const content = [el("p", {}, "No host starts the job during the pause. A run that has started continues.")];
+    askToSet(`Pause ${id}`, { content, scope: id, old: pauses.find(({ scope }) => scope === id) }, done);
 }

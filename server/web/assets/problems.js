@@ -10,6 +10,7 @@ import { jobLink, readLocal } from "./status.js";
  * @property {string} code
  * @property {string} text
  * @property {string[]} jobs
+ * @property {string[]} hosts
  * @property {string[]} next
  * @property {string} [alternative]
  * @property {import("./verbs.js").AdvisedAction[]} actions one for each of `next`
@@ -29,8 +30,8 @@ export async function readProblems() {
 }
 
 /** @param {Entry} entry */
-function subject({ kind, name }) {
-    if (name === null) {
+function subject({ kind, name, text }) {
+    if (name === null || (kind === "cluster" && text.startsWith(`${name} `))) {
         return [];
     }
     if (kind === "job") {

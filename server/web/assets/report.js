@@ -19,7 +19,7 @@ const PAGE = 1000;
 const REST_PER_ROW_MS = 8; // two minutes for 30 jobs on 500 hosts
 
 /** @param {string | null} job null for all */
-async function readRows(job) {
+export async function readRows(job) {
     const rows = [];
     let after = null;
     do {

@@ -4,6 +4,7 @@ import { el, patch, table } from "./dom.js";
 import { detailsCell, isExcused, linkButton, notesOf, rerunButton, rerunLinks, scrolling, tookMsOf, tookText, triggerName } from "./firings.js";
 import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
+import { readRows } from "./report.js";
 import { readLocal, stateChip } from "./status.js";
 import { listFirings } from "./timetables.js";
 import { Totals } from "./totals.js";
@@ -27,7 +28,7 @@ export const NAMES = new Intl.Collator("en", { numeric: true });
 
 /**
  * Reads few rounds of a job with many hosts. The ledger of one member names the older ones, which are read on request.
- * In `rounds` and `shown`, a host's retry replaces its turn. `turns` has every turn as it happened.
+ * In `rounds` and `shown`, a host's retry replaces its turn. `turns` has every turn as it happened. `members` are the hosts that have the job now.
  * @param {Job} job
  * @param {string | undefined} member
  * @param {string | null} selected an occurrence; null for the current round
@@ -48,7 +49,17 @@ export async function readRounds(job, member, selected) {
     const shown = (selected === null ? current : await load(selected)) ?? rounds[0];
     const older = (more && member ? await listFirings(member) : [])
         .filter((firing) => !find(firing.occurrence) && firing.planned_at <= (rounds.at(-1)?.planned_at ?? ""));
-    return { rounds, older, current, shown, turns: original.rounds.flatMap((round) => round.hosts) };
+    const members = new Set((await readRows(job.id)).filter((row) => row.agent !== "forgotten").map((row) => row.host));
+    return { rounds, older, current, shown, members, turns: original.rounds.flatMap((round) => round.hosts) };
+}
+
+/**
+ * When the newest round ended that has succeeded as a whole. A retry counts only as a part of the round that it repairs.
+ * @param {History} history
+ */
+export function lastSuccessOf({ rounds }) {
+    const isRetry = (/** @type {FullRound} */ round) => rounds.some((other) => other !== round && other.hosts.some((turn) => turn.occurrence === round.occurrence));
+    return rounds.find((round) => round.state === "succeeded" && !isRetry(round))?.hosts.map((turn) => turn.ended_at ?? "").sort().at(-1);
 }
 
 /**
@@ -101,7 +112,7 @@ export class Rounds {
         this.rerun = rerun;
         /** @type {string | null} null follows the current round */
         this.selected = null;
-        /** @type {{turn: Turn, result: string}[]} */
+        /** @type {{turn: Turn, result: string, isMember: boolean}[]} */
         this.turns = [];
         this.pager = new Pager(() => this.drawHosts(), "Pages of the round’s hosts");
         const restart = () => {
@@ -141,9 +152,9 @@ export class Rounds {
         if (!job || !history?.shown) {
             return;
         }
-        const { shown, rounds, older } = history;
+        const { shown, rounds, older, members } = history;
         const order = Object.keys(RESULTS);
-        this.turns = shown.hosts.map((turn) => ({ turn, result: resultOf(turn, job) }))
+        this.turns = shown.hosts.map((turn) => ({ turn, result: resultOf(turn, job), isMember: members.has(turn.host) }))
             .sort((a, b) => order.indexOf(a.result) - order.indexOf(b.result) || NAMES.compare(a.turn.host, b.turn.host));
         this.totals.show(Object.fromEntries(order.map((name) => [name, this.turns.filter(({ result }) => result === name).length])), shown.total);
         this.search.hidden = shown.total <= PAGE && this.search.value === "";
@@ -157,13 +168,13 @@ export class Rounds {
         const found = this.turns.filter(({ turn, result }) => ["", result].includes(this.totals.selected) && turn.host.toLowerCase().includes(search));
         /** @type {typeof found} */
         const page = this.pager.slice(found, PAGE);
-        const rows = page.map(({ turn, result }) => el("tr", { "data-host": turn.host },
+        const rows = page.map(({ turn, result, isMember }) => el("tr", { "data-host": turn.host },
             el("th", { scope: "row" }, holderName(turn.host)),
             el("td", {}, stateChip(turn.released ? "ended" : result, RESULTS)),
             el("td", {}, turn.started_at && moment(turn.started_at)),
             el("td", {}, turn.started_at && turn.ended_at && tookText(tookMsOf(turn), turn.outlived_lock)),
             detailsCell([...notesOf(turn), turn.stage !== undefined && `in stage ${turn.stage}`], turn.message),
-            el("td", { class: "do" }, rerunButton(turn, (instant) => this.rerun(instant, turn.host)))));
+            el("td", { class: "do" }, isMember && rerunButton(turn, (instant) => this.rerun(instant, turn.host)))));
         patch(this.hosts, rows.length > 0 ? table(["Host", "Result", "Started", "Duration", "Details", "Actions"], rows)
             : el("p", { class: "quiet" }, "No host matches."));
     }

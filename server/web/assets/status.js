@@ -18,6 +18,8 @@ import { reasonSuffix } from "./reasons.js";
  * @property {boolean} [unreported] that success is only presumed, unless `released` is set
  * @property {boolean} [released] the last run was released without a result
  * @property {boolean} [agentless]
+ * @property {boolean} [host_failed] only of JOB@HOST
+ * @property {string[]} [failed_hosts]
  * @property {boolean} [scripted] a script takes its lock, and would not get a rerun
  * @property {(Firing & {at: string, round: string | null}) | null} [last_problem]
  * @property {string | null} next_at
@@ -32,7 +34,7 @@ import { reasonSuffix } from "./reasons.js";
  * @property {string | null} [source]
  * @property {{scope: string, actor: string, reason: string, expires_at: string | null} | null} [freeze]
  * @property {{scope: string, actor: string, reason: string, starts_at: string, expires_at: string, partial?: boolean}[]} [planned_pauses]
- * @property {{actor: string, reason: string, expires_at: string, until_success: boolean}} [acknowledgement]
+ * @property {{at: string, actor: string, reason: string, expires_at: string, until_success: boolean}} [acknowledgement]
  * @property {{hosts: string, parallel: number | string, pause_ms: number, on_error: string, after: string[], max_failures?: number | string,
  *     stage?: number | string} | null} [constraints]
  * @property {{host: string, job: string, group: string | null, reason: string, since: string} | null} [halt]
@@ -82,6 +84,9 @@ export function causeText({ id, state, cause, freeze }) {
 /** @param {Job | null | undefined} job */
 export const isRolling = (job) => job?.constraints?.hosts === "each";
 
+/** @param {Job} job */
+export const hasAgent = (job) => Boolean(job.hosts?.some(({ state }) => state !== null));
+
 /** @param {string} text the node rejects a search for other characters */
 export const canBeInId = (text) => /^[A-Za-z0-9._:@~-]*$/.test(text);
 
@@ -117,10 +122,11 @@ export async function listJobs({ search, state, cursor }) {
 /**
  * Uses the list, because the browser logs every 404 as an error.
  * @param {string} id
+ * @param {typeof readLocal} reader
  * @returns {Promise<Job | undefined>}
  */
-export async function findJob(id) {
-    const { jobs } = await readLocal("/status", { prefix: id, limit: 1, detail: true });
+export async function findJob(id, reader = readLocal) {
+    const { jobs } = await reader("/status", { prefix: id, limit: 1, detail: true });
     return jobs.find((/** @type {Job} */ job) => job.id === id);
 }
 

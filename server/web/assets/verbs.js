@@ -1,11 +1,13 @@
 // What the page offers for each verb of server/problems/advice.h: a dialog that does what the subcommand does, or a link to what it shows.
-import { askDrain, askForget, askUndrain, postRevoke, putDrain, remove } from "./actions.js";
+import { askDrain, askForget, askPurge, askUndrain, postRevoke, putDrain, remove, schedulePath } from "./actions.js";
 import { where } from "./api.js";
 import { moment } from "./clock.js";
-import { question, whoAndWhy } from "./dialog.js";
+import { confirmAction } from "./confirm.js";
+import { whoAndWhy } from "./dialog.js";
 import { el } from "./dom.js";
-import { triggerOnce } from "./rerun.js";
+import { firingsOf, triggerOnce } from "./rerun.js";
 import { jobUrl } from "./status.js";
+import { absenceOf, failureOf, grantOf, nodeOf, useOf } from "./subjects.js";
 import { askResume } from "./unpausing.js";
 
 /** @typedef {{verb: string, job?: string, host?: string, options: {name: string, value: string | null}[], purpose?: string}} AdvisedAction */
@@ -14,36 +16,27 @@ import { askResume } from "./unpausing.js";
 /** @typedef {{label: string, href: string, part?: string}} Link `part` selects what to show if that page is open already */
 
 /**
+ * @template {import("./confirm.js").Sight} S
+ * @param {import("./confirm.js").Subject<S>} subject
  * @param {object} dialog
  * @param {string} dialog.label of the button, and the dialog's title
  * @param {string} dialog.verb of the button that confirms
  * @param {(string | false)[]} dialog.text
  * @param {string | false} [dialog.warning]
  * @param {boolean} [dialog.needsActor] otherwise the token's name will do, which saves typing on a phone
- * @param {(who: {actor: string, reason: string}) => Promise<unknown>} dialog.send may return a sentence on why nothing was done
+ * @param {(who: {actor: string, reason: string}, shown: S) => Promise<unknown>} dialog.send may return a sentence on why nothing was done
  * @returns {Button}
  */
-function confirmed({ label, verb, text, warning = false, needsActor = false, send }) {
+function confirmed(subject, { label, verb, text, warning = false, needsActor = false, send }) {
     const isRisky = warning !== false;
-    const open = (/** @type {() => void} */ done) => question(label, {
+    const open = (/** @type {() => void} */ done) => confirmAction(label, subject, {
         content: [el("p", {}, text.filter(Boolean).join(" ")), isRisky && el("p", { class: "warning" }, warning), ...whoAndWhy(needsActor)],
         verb,
         isDanger: isRisky,
-        act: async (/** @type {{actor: string, reason: string}} */ who) => {
-            const result = await send(who);
-            done();
-            return result;
-        },
-    });
+        act: send,
+    }, done);
     return { label, open, isRisky };
 }
-
-/** @param {string} id */
-const schedulePath = (id) => `/schedules/${encodeURIComponent(id)}`;
-
-/** @param {{value: {occurrence: string, not_needed?: string}}} response to a trigger */
-const whyNotNeeded = ({ value: { occurrence, not_needed: state } }) =>
-    state && `Nothing was triggered, because the firing ${occurrence} ${state === "succeeded" ? "has" : "is"} already ${state}.`;
 
 /** @param {Arguments} action */
 function trigger({ job, host, id, options }) {
@@ -52,11 +45,13 @@ function trigger({ job, host, id, options }) {
     const seen = "seen" in options ? Number(options.seen) : undefined;
     const hosts = remaining ? "the remaining hosts" : host;
     const send = triggerOnce(id);
-    return confirmed({
+    return confirmed({ ...firingsOf(id), ...(seen !== undefined && { isSame: () => true }) }, { // the node checks `seen_token`
         label: hosts ? `Rerun ${job} on ${hosts}` : `Rerun ${job}`,
         verb: "Rerun",
         text: [
-            seen === undefined ? "Triggers an extra firing now." : "Triggers an extra firing now, unless the job has succeeded, started or been triggered meanwhile.",
+            seen === undefined ? "Triggers an extra firing now."
+                : "Triggers an extra firing now, unless the job is running, has succeeded meanwhile, or has a newer trigger that still waits. "
+                    + "If another rerun has failed meanwhile, the job runs again.",
             remaining && "Only the hosts that have not succeeded in the newest round run it.",
             Boolean(hosts) && "If a failed host succeeds, the hosts that wait for it follow. Withdraw a bad update first.",
             "firing" in options && `It repeats the firing of ${moment(options.firing)}.`,
@@ -65,7 +60,7 @@ function trigger({ job, host, id, options }) {
         warning: force && "The job runs although it is paused. First check why it was paused.",
         send: ({ actor, reason }) => send({
             actor: actor || null, reason: reason || null, rerun_of: options.firing, remaining, force: force || undefined, seen_token: seen,
-        }).then(whyNotNeeded),
+        }),
     });
 }
 
@@ -73,16 +68,16 @@ function trigger({ job, host, id, options }) {
 const unfreeze = ({ id }) => ({ label: id.endsWith("*") ? `Resume all of ${id}` : `Resume ${id}`, open: (done) => askResume(id, done) });
 
 /** @param {Arguments} action */
-const endHalt = ({ id }) => confirmed({
+const endHalt = ({ job, host, id }) => confirmed(failureOf(job, host), {
     label: `End the halt of ${id}`,
     verb: "End the halt",
-    text: [`Ends every halt that a failure of ${id} caused. Hosts that wait for their turn start within seconds.`],
+    text: ["Ends the halt that this failure caused. Hosts that wait for their turn start within seconds."],
     warning: "The job may fail on the next host too. First check that the failed host is healthy.",
-    send: (who) => remove(`${schedulePath(id)}/halt`, who),
+    send: (who, { member }) => remove(`${schedulePath(member)}/halt`, who), // `holder` would also excuse a retry that is still running,
 });
 
 /** @param {Arguments} action */
-const leaveOut = ({ job, options: { without: host } }) => confirmed({
+const leaveOut = ({ job, options: { without: host } }) => confirmed(absenceOf(host), {
     label: `Resume ${job} without ${host}`,
     verb: "Drain and resume",
     text: [`Drains ${host} and ends its halt. It runs no job until you undrain it. A lock that it still holds keeps its slot until it expires.`],
@@ -104,7 +99,8 @@ function resume(action) {
 /** @param {Arguments} action */
 function revoke({ id, options }) {
     const force = "force" in options;
-    return confirmed({
+    const token = Number(options.token);
+    return confirmed(grantOf(id, token), {
         label: force ? `Free the lock of ${id} now` : `Revoke the lock of ${id}`,
         verb: "Revoke",
         text: [force ? "The lock is freed immediately."
@@ -112,23 +108,17 @@ function revoke({ id, options }) {
         warning: force ? "If the job still runs, a second one can run concurrently. First check that its process has exited or the host is off."
             : "An agent or baton run kills the job, which may leave its work half done. A script keeps running until you end it on its host.",
         needsActor: true,
-        send: (who) => postRevoke(id, { ...who, token: Number(options.token), force }),
+        send: (who) => postRevoke(id, { ...who, token, force }),
     });
 }
 
 /** @param {Arguments} action */
 function removeSchedule({ id, options }) {
     if ("purge" in options) {
-        return confirmed({
-            label: `Remove ${id} and its history`,
-            verb: "Remove",
-            text: ["Deletes its policy, timetable and history."],
-            warning: "This cannot be undone.",
-            send: (who) => remove(`${schedulePath(id)}?purge=true`, who),
-        });
+        return { label: `Remove ${id} and its history`, open: (/** @type {() => void} */ done) => askPurge(id, done), isRisky: true };
     }
     if ("timetable" in options) {
-        return confirmed({
+        return confirmed(useOf(id), {
             label: `Remove the timetable of ${id}`,
             verb: "Remove",
             text: ["No more firings are planned until a host declares the timetable again."],
@@ -136,7 +126,7 @@ function removeSchedule({ id, options }) {
             send: (who) => remove(`${schedulePath(id)}/timetable`, who),
         });
     }
-    return confirmed({
+    return confirmed(useOf(id), {
         label: `Remove ${id}`,
         verb: "Remove",
         text: ["Deletes its policy, and the note that no host has the job. Its history stays."],
@@ -145,7 +135,7 @@ function removeSchedule({ id, options }) {
 }
 
 /** @param {Arguments} action */
-const removeNode = ({ options: { node } }) => confirmed({
+const removeNode = ({ options: { node } }) => confirmed(nodeOf(node), {
     label: `Remove the node ${node}`,
     verb: "Remove",
     text: [`${node} leaves the cluster for good.`],
