@@ -10,8 +10,9 @@ import * as live from "./test_live.mjs";
 import * as many from "./test_many.mjs";
 import * as pauses from "./test_pauses.mjs";
 import * as proxies from "./test_proxies.mjs";
+import * as races from "./test_races.mjs";
 import * as rounds from "./test_rounds.mjs";
 import * as views from "./test_views.mjs";
 import { runAll } from "./world.mjs";
 
-await runAll({ ...views, ...live, ...actions, ...pauses, ...advice, ...jobs, ...rounds, ...grid, ...many, ...layout, ...access, ...docs, ...proxies });
+await runAll({ ...views, ...live, ...actions, ...pauses, ...advice, ...races, ...jobs, ...rounds, ...grid, ...many, ...layout, ...access, ...docs, ...proxies });
