@@ -88,18 +88,21 @@ static void number_line(struct table *table, const char *title, json_int_t numbe
     line(table, TABLE_PLAIN, title, text);
 }
 
-/* Returns how many holders the lock can have at once. An error sets `request->code`. */
-static json_int_t slots_read(struct request *request, const char *id)
+/* A lock without a policy has one slot, but requests with `overlap` share it. The lock's status doesn't say whether its
+ * holders have asked for that, so only their number reveals it. */
+static void slots_print(struct table *table, const json_t *policy, const json_t *holders)
 {
-    json_t *policy = request_try(request, "GET", request_path("/schedules/", id, ""));
-    json_int_t slots = policy != nullptr ? field_number(policy, "slots") : 1;
-    json_decref(policy);
-    return slots;
+    if (policy != nullptr) {
+        number_line(table, "slots", field_number(policy, "slots"));
+    } else {
+        line(table, TABLE_PLAIN, "slots",
+             json_array_size(holders) > 1 ? "1, or more for runs that allow overlap" : "1");
+    }
 }
 
 static void status_print(struct request *request, const json_t *status)
 {
-    json_int_t slots = slots_read(request, request->arguments.list[0]);
+    json_t *policy = request_try(request, "GET", request_path("/schedules/", request->arguments.list[0], ""));
     if (request->code != 0) {
         return;
     }
@@ -110,10 +113,11 @@ static void status_print(struct request *request, const json_t *status)
     line(table, held ? TABLE_NOTABLE : TABLE_GOOD, "lock", held ? "held" : "free");
     line(table, frozen ? TABLE_BAD : TABLE_PLAIN, "frozen", frozen ? "yes" : "no");
     number_line(table, "waiting", field_number(status, "waiting"));
-    number_line(table, "slots", slots);
+    slots_print(table, policy, json_object_get(status, "holders"));
     holders_print(request, table, json_object_get(status, "holders"));
     last_run_print(request, table, json_object_get(status, "last_run"));
     table_close(table);
+    json_decref(policy);
 }
 
 static void unused_explain(const struct request *request, const char *id)

@@ -175,4 +175,5 @@ SCENARIO(with_overlap_each_firing_starts_once_while_earlier_ones_run)
     expect_runs("sync 03:00 on any at 03:00", "sync 03:05 on any at 03:05", "sync 03:10 on any at 03:10",
                 "sync 03:15 on any at 03:15");
     expect_json(lock_of("sync"), "{'holders': [{}, {}, {}, {}]}");
+    expect_contains(output_of(baton("show sync")), "slots\t1, or more for runs that allow overlap\n");
 }
