@@ -13149,7 +13149,7 @@ components:
           type: string
           nullable: true
     LockStatus:
-      description: '`last_run`: The newest retained run, which may still be running; null if there is none.'
+      description: '`last_run`: The newest retained run that has ended; null if there is none.'
       title: LockStatus
       type: object
       required:
@@ -14976,7 +14976,7 @@ components:
       description: |-
         A policy and the schedule's latest results.
 
-        `last_run`: The newest retained run, which may still be running; null if there is none.
+        `last_run`: The newest retained run that has ended; null if there is none.
 
         `timetable`: Only in `GET` responses, if the schedule has one.
       title: ScheduleDetails

@@ -6149,7 +6149,7 @@ components:
           description: Whether a freeze blocks new grants of the lock.
           type: boolean
         last_run:
-          description: The newest retained run, which may still be running; null if there is none.
+          description: The newest retained run that has ended; null if there is none.
           oneOf:
             - $ref: "#/components/schemas/Run"
             - type: "null"
@@ -6422,7 +6422,7 @@ components:
         expected_every_ms: {$ref: "#/components/schemas/Schedule/properties/expected_every_ms"}
         description: {$ref: "#/components/schemas/Schedule/properties/description"}
         last_run:
-          description: The newest retained run, which may still be running; null if there is none.
+          description: The newest retained run that has ended; null if there is none.
           oneOf:
             - $ref: "#/components/schemas/Run"
             - type: "null"
