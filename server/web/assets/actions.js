@@ -89,6 +89,7 @@ export function askStop(job, done) {
             el("p", {}, "Revokes the lock wherever the job runs, and the run counts as failed. The agent and baton run then end the job. ",
                 "A script keeps running until you end it on its host."),
             el("p", {}, "No other host starts this firing. If it is still waiting, it is cancelled."),
+            job.round && el("p", {}, "If the turn passes on before you confirm, you are asked once more. The round is then stopped on whichever hosts are running."),
             job.constraints?.on_error === "stop" && el("p", { class: "warning" },
                 "A stopped run halts the job until that host succeeds or you end the halt."),
             ...whoAndWhy(),

@@ -166,16 +166,16 @@ function constraintFacts(job) {
 }
 
 /** @param {Known} known */
-function facts({ job, policy, timetable, rounds, runs, waiting }) {
+function facts({ job, policy, timetable, rounds, locks, runs, waiting }) {
     const estimate = job?.estimated_duration_ms || policy?.estimated_duration_ms;
-    const success = rounds ? lastSuccessOf(rounds) : job?.last_success_at ?? policy?.last_success_at;
+    const success = rounds?.shown ? lastSuccessOf(rounds) : job?.last_success_at ?? policy?.last_success_at;
     const slots = policy?.slots ?? (timetable === null && runs.length > 0 && 1);
     const ms = (/** @type {number | null | undefined} */ value) => typeof value === "number" && duration(value);
     return [
         ...fact("Description", job?.description ?? policy?.description),
         ...(timetable === null ? [] : timetableFacts(timetable).flatMap((pair) => fact(...pair))),
         ...(job ? constraintFacts(job) : []),
-        ...fact("Last success", success ? `${moment(success)} (${fromNow(success)})` : job && !rounds && "never",
+        ...fact("Last success", success ? `${moment(success)} (${fromNow(success)})` : job && !rounds?.shown && "never",
             job?.unreported && !job.released && `, ${UNREPORTED}`),
         ...fact("Last run", job?.released && UNREPORTED),
         ...fact("Usual duration", ms(job?.usual_duration_ms ?? policy?.duration_p50_ms),
@@ -184,7 +184,7 @@ function facts({ job, policy, timetable, rounds, runs, waiting }) {
             policy?.estimate_risky && el("span", { class: "chip warn" }, "too short: raise it")),
         ...fact("Expected every", ms(policy?.expected_every_ms)),
         ...fact("Group", job?.group ?? policy?.group),
-        ...fact("Slots", !rounds && slots && String(slots)),
+        ...fact("Slots", !rounds && slots && String(slots), !policy && locks.length > 1 && ", or more for runs that allow overlap"),
         ...fact("Waiters", waiting > 0 && String(waiting)),
         ...fact("Defined in", job?.source && el("code", {}, job.source)),
     ];

@@ -73,7 +73,7 @@ const endHalt = ({ job, host, id }) => confirmed(failureOf(job, host), {
     verb: "End the halt",
     text: ["Ends the halt that this failure caused. Hosts that wait for their turn start within seconds."],
     warning: "The job may fail on the next host too. First check that the failed host is healthy.",
-    send: (who, { member }) => remove(`${schedulePath(member)}/halt`, who), // `holder` would also excuse a retry that is still running,
+    send: (who, { member }) => remove(`${schedulePath(member)}/halt`, who), // `holder` would also excuse a retry that is still running
 });
 
 /** @param {Arguments} action */
