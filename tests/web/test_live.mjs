@@ -123,6 +123,7 @@ export async function a_failed_read_never_looks_healthy() {
     const failures = [
         ["is not responding", (route) => route.abort()],
         ["HTTP 200", (route) => route.fulfill({ contentType: "text/html", body: "A proxy's login page" })],
+        ["is not responding", (route) => route.fulfill({ contentType: "application/json", body: "{" })], // as if a timeout had cut it off
         ["Overloaded.", (route) => route.fulfill({ status: 503, json: { detail: "Overloaded." } })],
     ];
     for (const [text, fail] of failures) {
@@ -137,6 +138,19 @@ export async function a_failed_read_never_looks_healthy() {
         await go(page, "Jobs");
     }
     await noProblems(page);
+}
+
+export async function a_page_that_is_still_loading_says_so() {
+    const { at } = await shared();
+    const page = await open(at);
+    const { promise: isReleased, resolve: release } = Promise.withResolvers();
+    await page.route("**/locks/slow", (/** @type {import("playwright-core").Route} */ route) => isReleased.then(() => route.continue()));
+    await page.goto(`${at}/#/jobs/slow`);
+    const loading = page.locator("#job").getByText("Loading…");
+    await loading.waitFor({ state: "attached" }); // hidden if the read has timed out
+    release(null);
+    await page.getByText("There is no job with this name.").waitFor();
+    equal(await loading.count(), 0, "notes that the page is loading");
 }
 
 async function look(page, isLooking) {

@@ -144,6 +144,17 @@ export async function resume_ends_only_the_pauses_that_its_dialog_has_shown() {
     await close(page);
 }
 
+export async function a_pause_behind_a_longer_one_is_shown_and_resumed() {
+    const { at, job, page, pauses } = await openJob();
+    await request("PUT", `${at}/freezes/${job}*`, { actor: "bob", reason: "move", ttl_ms: DAY_MS });
+    await request("PUT", `${at}/freezes/${job}`, { actor: "alice", reason: "audit", ttl_ms: DAY_MS / 2 });
+    await page.locator("#job").getByRole("region", { name: "Pauses" }).getByText("by alice: audit").waitFor();
+    await act(page, `Resume ${job}`, "Resume");
+    equal((await pauses(false)).map(({ actor }) => actor), ["bob"], "whose pause is left");
+    await request("DELETE", `${at}/freezes/${job}*`);
+    await close(page);
+}
+
 export async function the_pause_dialog_explains_a_bad_name_a_blank_reason_and_a_lost_response() {
     const { job, page } = await openJob();
     const fault = (/** @type {string} */ label) => page.getByLabel(label, { exact: true }).evaluate((input) => input.validationMessage);

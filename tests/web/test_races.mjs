@@ -55,6 +55,8 @@ export async function a_race_ends_no_halt_of_another_host_and_stops_no_other_tur
     await run(at, "compact@db-1", "db-1", await trigger(at, "compact@db-1"), SUCCEEDED);
     await run(at, "compact@db-2", "db-2", round, { outcome: "failed", exit_code: 3 });
     await refused(page, CHANGED, "failed on db-2");
+    await run(at, "compact@db-2", "db-2", await trigger(at, "compact@db-2"), { outcome: "failed", exit_code: 4 });
+    await refused(page, "failed on db-2: exit code 4", CHANGED);
     await shoot(page, "race-halt");
     equal((await acquire(at, "db-3", round)).json.blocked_by, "halt", "the next host");
     await accepted(page);
@@ -67,6 +69,7 @@ export async function a_race_ends_no_halt_of_another_host_and_stops_no_other_tur
     };
     await begin(page, "Stop…");
     await says(page, "Running on db-3");
+    await says(page, "stopped on whichever hosts are running");
     await passTurn("db-3", "db-4");
     await refused(page, CHANGED, "Running on db-4");
     await shoot(page, "race-stop");
@@ -139,7 +142,7 @@ export async function a_race_is_noticed_across_a_change_of_leader_which_is_itsel
     const at = nodes[Object.keys(nodes).find((name) => name !== leader) ?? ""];
     /** Repeats a request that an election or a stall of one of the two nodes has cost. */
     const insist = (/** @type {Parameters<typeof request>} */ ...parts) =>
-        until(() => request(...parts).then(({ status, json }) => status < 500 && json), `${parts[0]} ${parts[1]}`, 60);
+        until(() => request(...parts).then(({ status, json }) => status < 500 && json), `${parts[0]} ${parts[1]}`);
     const start = (/** @type {string} */ holder) => insist("POST", `${at}/locks/backup`, { holder, ttl_ms: 600000 }, { "Idempotency-Key": holder });
     const first = await start("db-1");
     await insist("PUT", `${at}/hosts/db-9/drain`, { actor: "alice", reason: "new disk", ttl_ms: 600000 });
@@ -157,13 +160,13 @@ export async function a_race_is_noticed_across_a_change_of_leader_which_is_itsel
         await page.locator("dialog footer :disabled").waitFor({ state: "detached" });
         return page.evaluate(() => document.querySelector("dialog[open] [role=alert]")?.textContent ?? "");
     };
-    await until(async () => (await outcome(job)).includes(CHANGED), "the stop is refused", 60);
+    await until(async () => (await outcome(job)).includes(CHANGED), "the stop is refused");
     await says(job, "Running on db-2");
     equal((await insist("GET", `${at}/schedules/backup/runs`)).runs[0].outcome, "running", "the run on db-2");
     await until(async () => {
         const error = await outcome(hosts);
         equal(error.includes(CHANGED), false, "the unchanged drain counts as changed");
         return (await insist("GET", `${at}/hosts`)).hosts.length === 0;
-    }, "the drain ends", 60);
+    }, "the drain ends");
     await hosts.locator("#attention li", { hasText: new RegExp(`^${leader} can't be reached`) }).waitFor();
 }

@@ -58,6 +58,8 @@ export async function a_round_is_one_job_that_is_halted_resumed_and_stopped() {
     const other = await open(`${at}/#/jobs/repair`);
     await other.locator(".halt").getByText("by db-2 in compact of the group ring").waitFor();
     await close(other);
+    await request("PUT", `${at}/hosts/db-2/drain`);
+    await region(page, "Hosts").getByText("drained").waitFor();
     await act(page, "End the halt of compact…", "End the halt");
     await page.locator(".halt").waitFor({ state: "detached" });
     equal((await acquire(at, "db-3", round)).status, 201, "the next host");
@@ -94,6 +96,15 @@ export async function a_round_is_rerun_on_one_host_or_on_all() {
     await act(page, RERUN, "Rerun", region(page, "Rounds").locator("tr[aria-current]"));
     await page.getByRole("button", { name: "Show the current round" }).click();
     await showsTurns(page, ["db-1 waiting", "db-2 waiting"]);
+    await close(page);
+}
+
+export async function a_rolling_job_without_rounds_has_a_last_success() {
+    const { nodes: { n1: at } } = await order("single");
+    await run(at, "compact@db-1", "db-1", undefined, SUCCEEDED, { constraints: { job: "compact" } });
+    const page = await open(`${at}/#/jobs/compact`);
+    const details = await region(page, "Details").innerText();
+    check(/each host.*Last success\s+(?!never)\S/s.test(details), `the details: ${details}`);
     await close(page);
 }
 
@@ -159,7 +170,7 @@ export async function a_skipped_rerun_is_no_problem_and_is_linked_to_its_origina
     await declare(at, "report", { ...timetable, constraints: { after: ["backup"] } });
     const page = await open(`${at}/#/jobs/report`);
     const skip = async () => { // beside the browser, whose speed must not decide whether this is within the window
-        const { occurrence } = await until(async () => (await firingsOf(at, "report")).find((firing) => firing.rerun_of), "a rerun", 60);
+        const { occurrence } = await until(async () => (await firingsOf(at, "report")).find((firing) => firing.rerun_of), "a rerun");
         await request("POST", `${at}/locks/report`, { holder: "h", ttl_ms: 60000, occurrence, reruns: true, decline: "skipped" });
     };
     await Promise.all([act(page, RERUN, "Rerun"), skip()]);
