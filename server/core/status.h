@@ -107,6 +107,7 @@ struct retry_facts {
     struct freeze_view pause;
     bool is_unfinished;           /* the host's last turn has failed, or still has its lock */
     bool is_unfinished_elsewhere; /* the host is away, and `is_unfinished` holds in another job */
+    bool has_left;                /* the host no longer takes part in the job */
     bool has_stage;
     bool has_other_failures;     /* other hosts of the job have failed too */
     struct slice missing_canary; /* a host of an earlier stage that is away; absent: none */

@@ -292,7 +292,7 @@ static bool halt_is_safe_to_waive(const struct job_status *job)
 static void advise_waiver_of_halt(struct advice *advice, const struct job_status *job)
 {
     advice_set(advice, waiver_of(job->halt.job, halting_host(job)));
-    if (slice_equal(job->halt.job, job->id)) {
+    if (slice_equal(job->halt.job, job->id) && !halting_host(job)->has_left) {
         advice_set_alternative(advice, "To retry it first", action_on_retry(ADVISE_TRIGGER, halting_host(job)));
     }
 }

@@ -97,6 +97,18 @@ export async function a_job_that_only_a_forgotten_host_had_is_named_and_can_be_r
     await close(page);
 }
 
+export async function a_forgotten_host_that_still_halts_its_job_has_no_rerun() {
+    const at = await rollingJob(["db-1", "db-2"], "@manual");
+    await run(at, "compact@db-1", "db-1", await trigger(at, "compact"), { outcome: "failed", exit_code: 3 });
+    const page = await open(`${at}/#/jobs/compact`);
+    const reruns = page.getByRole("button", { name: /^Rerun .* on db-1/ });
+    await until(async () => await reruns.count() === 2, "the advice and the host's turn offer a rerun");
+    await request("DELETE", `${at}/hosts/db-1`);
+    await until(async () => await reruns.count() === 0, "nothing offers a rerun");
+    await act(page, "End the halt of compact…", "End the halt");
+    await close(page);
+}
+
 const COMMAND = "the command";
 const INSTANT = "2026-03-01T02:00:00Z";
 

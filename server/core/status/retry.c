@@ -134,6 +134,7 @@ struct retry_facts retry_find_facts(struct derivation *derivation, struct slice 
     facts.is_unfinished = last_turn_is_unfinished(image);
     facts.is_unfinished_elsewhere = facts.is_away && !facts.is_unfinished && host_has_unfinished_turn(table, name);
     if (schedule_has_job(image)) {
+        facts.has_left = image->rolling.participation != PARTICIPATION_ACTIVE;
         facts.has_stage = image->rolling.constraints.staging != STAGING_NONE;
         facts.has_other_failures = pool_count(table, pool_of(POOL_HALT, facts.job), 0) > 1;
         facts.missing_canary = job_absent_host_before(table, facts.job, rolling_stage(&image->rolling));

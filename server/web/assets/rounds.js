@@ -6,7 +6,7 @@ import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
 import { readRows } from "./report.js";
 import { readLocal, stateChip } from "./status.js";
-import { listFirings } from "./timetables.js";
+import { listFirings, listTimetableIds } from "./timetables.js";
 import { Totals } from "./totals.js";
 
 /** @typedef {import("./firings.js").Firing} Firing */
@@ -25,6 +25,16 @@ const ROUNDS = 20;
 const TURNS = 2000; // about as many are read at each refresh
 const PAGE = 20;
 export const NAMES = new Intl.Collator("en", { numeric: true });
+
+/**
+ * The report keeps a host that has left for as long as it halts the job. Such a host has lost its timetable.
+ * @param {string} id
+ */
+async function readMembers(id) {
+    const rows = (await readRows(id)).filter((row) => row.agent !== "forgotten");
+    const timetables = rows.some((row) => row.halts && row.agent === null) ? await listTimetableIds(`${id}@`) : null;
+    return new Set(rows.map((row) => row.host).filter((host) => timetables?.has(`${id}@${host}`) ?? true));
+}
 
 /**
  * Reads few rounds of a job with many hosts. The ledger of one member names the older ones, which are read on request.
@@ -49,8 +59,7 @@ export async function readRounds(job, member, selected) {
     const shown = (selected === null ? current : await load(selected)) ?? rounds[0];
     const older = (more && member ? await listFirings(member) : [])
         .filter((firing) => !find(firing.occurrence) && firing.planned_at <= (rounds.at(-1)?.planned_at ?? ""));
-    const members = new Set((await readRows(job.id)).filter((row) => row.agent !== "forgotten").map((row) => row.host));
-    return { rounds, older, current, shown, members, turns: original.rounds.flatMap((round) => round.hosts) };
+    return { rounds, older, current, shown, members: await readMembers(job.id), turns: original.rounds.flatMap((round) => round.hosts) };
 }
 
 /**

@@ -24,7 +24,7 @@ import { duration, fromNow, moment } from "./clock.js";
  */
 
 /**
- * @param {{prefix: string, limit: number}} query
+ * @param {{prefix: string, limit: number, after?: string | null}} query
  * @returns {Promise<{timetables: Timetable[], next: string | null}>}
  */
 async function listTimetables(query) {
@@ -38,6 +38,18 @@ async function listTimetables(query) {
 export async function findTimetable(id) {
     const { timetables } = await listTimetables({ prefix: id, limit: 1 });
     return timetables.find((timetable) => timetable.schedule_id === id) ?? null;
+}
+
+/** @param {string} prefix */
+export async function listTimetableIds(prefix) {
+    const ids = new Set();
+    let after = null;
+    do {
+        const page = await listTimetables({ prefix, limit: 1000, after });
+        page.timetables.forEach((timetable) => ids.add(timetable.schedule_id));
+        after = page.next;
+    } while (after !== null);
+    return ids;
 }
 
 /**
