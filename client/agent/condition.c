@@ -5,7 +5,7 @@
 
 #include "agent/agent.h"
 #include "lib/result.h"
-#include "run/check.h"
+#include "run/check/check.h"
 
 void condition_decline(struct agent *agent, struct pending *pending, const struct decline *decline)
 {

@@ -9,7 +9,7 @@
 #include "agent/link.h"
 #include "agent/outcome.h"
 #include "agent/tasks/task.h"
-#include "run/check.h"
+#include "run/check/check.h"
 #include "run/firing/firing.h"
 #include "run/ttl.h"
 

@@ -7,7 +7,6 @@ add_library(baton_run STATIC
     ask.c
     attempt.c
     capture.c
-    check.c
     conditions.c
     control.c
     environment.c
@@ -30,6 +29,7 @@ add_library(baton_run STATIC
     verify.c
     work_limit.c
     zone_change.c
+    check/check.c
     occurrence/cron_zone.c
     occurrence/occurrence.c
     record/record.c)

@@ -1,8 +1,8 @@
-/* Runs the checks of `baton run` that precede the job (see check.h). They run before the lock is requested, and
- * attempt.c may repeat them once it is held. */
+/* Runs the checks of `baton run` that precede the job (see check/check.h). They run before the lock is requested,
+ * and attempt.c may repeat them once it is held. */
 #include <poll.h>
 
-#include "run/check.h"
+#include "run/check/check.h"
 #include "run/run.h"
 
 static struct check *start(const struct run *run, struct decline *decline)

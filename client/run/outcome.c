@@ -234,8 +234,8 @@ static const char *reason_of(const struct run *run, const struct verdict *verdic
 }
 
 /* Returns until when a success is reported because of the job's window. That is `deadline_ms`, the lock's deadline, if
- * no attempts are left, except for a rolling job with --window that runs without the agent. A process that the agent has
- * started need not try for as long, because the agent takes over the report when the process gives up. */
+ * no attempts are left, except for a rolling job with --window that runs without the agent. A process that the agent
+ * has started need not try for as long, because the agent takes over the report when the process gives up. */
 static int64_t window_report_end_ms(const struct run *run, int64_t deadline_ms)
 {
     bool holds_round = run->options.spec.is_rolling && run->options.spec.window_ms != 0 && !run->options.is_agents;

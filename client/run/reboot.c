@@ -20,7 +20,7 @@
 #include "lib/call.h"
 #include "lib/result.h"
 #include "run/attempt.h"
-#include "run/check.h"
+#include "run/check/check.h"
 #include "run/firing/refusal.h"
 #include "shared/time/datetime.h"
 #include "shared/time/duration.h"

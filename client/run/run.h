@@ -15,7 +15,7 @@
 #include "base/global_options.h"
 #include "base/words.h"
 #include "baton.h"
-#include "run/check.h"
+#include "run/check/check.h"
 #include "run/control.h"
 #include "run/handover.h"
 #include "run/job/job.h"

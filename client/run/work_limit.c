@@ -8,8 +8,8 @@
 
 constexpr int64_t CLEARANCE_MS = 120000; /* the time before the next firing in which the work is stopped */
 
-/* Returns the firing of `declaration` after the one that this run serves, or INT64_MAX if there is none. That firing may
- * be due already, and be waiting for the lock. */
+/* Returns the firing of `declaration` after the one that this run serves, or INT64_MAX if there is none. That firing
+ * may be due already, and be waiting for the lock. */
 static int64_t next_firing_ms(const struct run *run, const struct baton_timetable *declaration, int64_t now_ms)
 {
     struct timetable timetable;
@@ -30,7 +30,8 @@ static bool has_group(const json_t *object)
     return json_is_string(json_object_get(object, "group"));
 }
 
-/* `timetable` is the service's, or NULL. It may be enforced or another host's, and counts as well as this host's own. */
+/* `timetable` is the service's, or NULL. It may be enforced or another host's, and counts as well as this host's
+ * own. */
 static uint64_t until_next_firing_ms(const struct run *run, const json_t *timetable)
 {
     struct baton_timetable clusters = {.cron = json_string_value(json_object_get(timetable, "cron")),

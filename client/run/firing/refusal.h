@@ -16,9 +16,9 @@ enum refusal_kind refusal_kind_of(const struct baton_result *result);
 /* Whether the kind is REFUSAL_DENIED or REFUSAL_INVALID. */
 bool refusal_is_rejection(const struct baton_result *result);
 
-/* Whether the service is unreachable or has no leader. That includes a host name that doesn't resolve and a proxy's 404,
- * because both occur while a container restarts. It excludes any other wrong endpoint, such as one with an untrusted
- * certificate, and a cluster that is too old for the request. */
+/* Whether the service is unreachable or has no leader. That includes a host name that doesn't resolve and a proxy's
+ * 404, because both occur while a container restarts. It excludes any other wrong endpoint, such as one with an
+ * untrusted certificate, and a cluster that is too old for the request. */
 bool refusal_is_outage(const struct baton_result *result);
 
 /* Whether the error may be temporary: an outage, HTTP 401 or 429, or BATON_INVALID, which includes an API token that

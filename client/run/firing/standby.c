@@ -174,8 +174,8 @@ static uint64_t obstacle_until_ms(const struct step *step, const struct firing_r
 }
 
 /* Returns until when a host that has ridden out an outage waits for another firing's lock, or 0. A lock doesn't age
- * during an outage, so its run may have ended long ago. A renewal shows that the run goes on, and so does not extend the
- * wait. The host doesn't wait for a lock that will outlast the firing's `outage_end_ms`. */
+ * during an outage, so its run may have ended long ago. A renewal shows that the run goes on, and so does not extend
+ * the wait. The host doesn't wait for a lock that will outlast the firing's `outage_end_ms`. */
 static uint64_t earlier_lapse_ms(const struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;

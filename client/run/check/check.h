@@ -4,8 +4,8 @@
  * Each command is supervised by run/job/job.h, so nothing that it starts outlives its time limit or the caller. Its
  * input is /dev/null, and the end of its output is kept for the local log. The stage command runs even if an earlier
  * command has declined the firing, unless `skip_if` has found that there is nothing to do. */
-#ifndef BATON_RUN_CHECK_H
-#define BATON_RUN_CHECK_H
+#ifndef BATON_RUN_CHECK_CHECK_H
+#define BATON_RUN_CHECK_CHECK_H
 
 #include "run/firing/firing.h"
 

@@ -1,5 +1,5 @@
 /* Runs a job's checks (see check.h). */
-#include "run/check.h"
+#include "run/check/check.h"
 
 #include <ctype.h>
 #include <errno.h>
