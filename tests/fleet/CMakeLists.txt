@@ -43,9 +43,8 @@ set_target_properties(fleet_program PROPERTIES LINKER_LANGUAGE C)
 target_include_directories(fleet_system PUBLIC . PRIVATE ${PROJECT_SOURCE_DIR}/client)
 target_link_libraries(fleet_system PUBLIC fleet_program sim_world baton_service baton_replica PkgConfig::CURL PkgConfig::MHD PkgConfig::YAML)
 
-add_executable(fleet_sim main.c account.c alerts.c blackout.c events.c fleet.c hosts.c incidents.c jobs.c journal_file.c known.c operator.c probe.c runs.c)
+add_executable(fleet_sim main.c account.c alerts.c blackout.c events.c fleet.c hosts.c incidents.c jobs.c journal_file.c operator.c probe.c runs.c)
 target_include_directories(fleet_sim PRIVATE ${PROJECT_SOURCE_DIR}/client)
-target_compile_definitions(fleet_sim PRIVATE KNOWN_BREACHES="${CMAKE_CURRENT_SOURCE_DIR}/known_breaches.txt")
 target_link_libraries(fleet_sim PRIVATE fleet_judge fleet_system)
 
 add_subdirectory(scenarios)

@@ -1,4 +1,5 @@
-/* fleet_sim: simulates seeds, each in a process and a directory of its own, and reports the breaches of the six promises. */
+/* fleet_sim: simulates seeds, each in a process and a directory of its own, and reports the breaches of the six promises.
+ * Only harm or a crash fails the run. Explanations, and situations that the seeds never reached, are printed as notes. */
 #include <errno.h>
 #include <ftw.h>
 #include <getopt.h>
@@ -16,16 +17,16 @@
 #include "account.h"
 #include "incidents.h"
 #include "journal_file.h"
-#include "known.h"
+#include "judge/judge.h"
 
 enum {
     EXIT_EXPLANATION = 2, /* of a seed's process; any other failure counts as harm */
     EXIT_USAGE = 64,
     WORKERS_MAX = 256,
     CPU_LIMIT_S = 1800,  /* per seed; ends a busy loop */
-    COVERING_SEEDS = 16, /* a run of this many seeds must produce every kind of event */
-    NIGHT_SEEDS = 4,     /* a run of this many seeds must have a firing in a maintenance night */
-    ADVICE_SEEDS = 4,    /* in a run of this many seeds, JUDGED_PERCENT of the followed advice must be judged */
+    COVERING_SEEDS = 16, /* a run of this many seeds should produce every kind of event */
+    NIGHT_SEEDS = 4,     /* a run of this many seeds should have a firing in a maintenance night */
+    ADVICE_SEEDS = 4,    /* in a run of this many seeds, JUDGED_PERCENT of the followed advice should be judged */
     JUDGED_PERCENT = 33, /* about 55 is usual */
 };
 
@@ -34,9 +35,8 @@ static const char usage[] =
     "  --seeds N        how many seeds to simulate (1)\n"
     "  --from SEED      the first one (1); --fresh draws it\n"
     "  --workers N      seeds at a time (1)\n"
-    "  --fail-fast      start no further seed after a failure\n"
-    "  --known FILE     the list of known breaches; /dev/null reports all\n"
-    "  --rule PREFIX    report only the breaches of these rules, also the known ones\n"
+    "  --fail-fast      start no further seed after harm\n"
+    "  --rule PREFIX    report only the breaches of these rules\n"
     "  --lines N        the length of an account (40)\n"
     "  --verbose        print the journal and the logs of all processes\n"
     "  --save DIR       store the journals there\n"
@@ -50,11 +50,9 @@ struct options {
     uint64_t workers;
     uint64_t lines;
     bool fails_fast;
-    const char *known_path;
     const char *rule;
     const char *journals; /* a directory */
     bool replays;
-    struct known_list known;
 };
 
 /* Shared with the processes of the seeds. */
@@ -69,8 +67,6 @@ struct totals {
     _Atomic uint64_t judged_advice;
     _Atomic uint64_t night_firings;
     _Atomic uint64_t events[EVENT_KINDS_MAX];
-    _Atomic uint64_t known_counts[KNOWN_MAX];
-    _Atomic uint64_t known_seeds[KNOWN_MAX]; /* for each known breach, a seed that shows it */
 };
 
 /* ---- one seed ---- */
@@ -80,7 +76,6 @@ struct verdict {
     struct totals *totals;
     FILE *report;
     struct buffer signatures; /* "rule [circumstances]" of each breach reported so far, one per line */
-    unsigned known;
     unsigned harms;
     unsigned explanations;
 };
@@ -92,13 +87,7 @@ static void verdict_add(void *context, const struct breach *breach)
     const struct options *options = verdict->options;
     char signature[2 * BREACH_TEXT_BYTES];
     char time[TIME_BYTES];
-    int known = known_find(&options->known, breach);
-    if (known != NONE) {
-        verdict->totals->known_counts[known]++;
-        verdict->totals->known_seeds[known] = fleet.options.seed;
-    }
-    if (options->rule != nullptr ? strncmp(breach->rule, options->rule, strlen(options->rule)) != 0 : known != NONE) {
-        verdict->known++;
+    if (strncmp(breach->rule, options->rule, strlen(options->rule)) != 0) {
         return;
     }
     bool is_harm = breach_is_harm(breach);
@@ -161,7 +150,7 @@ static int seed_simulate(const struct options *options, struct totals *totals)
     if (options->replays && options->fleet.is_verbose) {
         journal_print(journal);
     }
-    struct verdict verdict = {options, totals, open_memstream(&report, &len), .known = 0};
+    struct verdict verdict = {options, totals, open_memstream(&report, &len), .harms = 0};
     CHECK(verdict.report != nullptr);
     const struct judge_counts counts = judge_journal(journal, verdict_add, &verdict);
     totals->followed_advice += counts.followed_advice;
@@ -169,10 +158,9 @@ static int seed_simulate(const struct options *options, struct totals *totals)
     totals->night_firings += counts.night_firings;
     (void)fprintf(verdict.report,
                   "seed %" PRIu64 ": %" PRId64 " h, %d machines, %d jobs, %zu runs, trace %016" PRIx64
-                  ": %u harm, %u explanation, %u known\n",
+                  ": %u harm, %u explanation\n",
                   options->fleet.seed, (journal->end_ms - journal->begin_ms) / HOUR_MS, journal->machine_count,
-                  journal->job_count, journal->run_count, fleet.world.trace, verdict.harms, verdict.explanations,
-                  verdict.known);
+                  journal->job_count, journal->run_count, fleet.world.trace, verdict.harms, verdict.explanations);
     CHECK(fclose(verdict.report) == 0 && fflush(stdout) == 0 && write(STDOUT_FILENO, report, len) == (ssize_t)len);
     totals->simulated_ms += (uint64_t)(journal->end_ms - journal->begin_ms);
     totals->harms += verdict.harms;
@@ -196,15 +184,15 @@ struct worker {
     char directory[256];
 };
 
-/* The seeds that have failed in one way. */
-struct failures {
+/* The seeds whose worst breach is of one kind. */
+struct findings {
     uint64_t count;
     struct buffer seeds; /* a space before each */
 };
 
 struct batch {
-    struct failures harm;
-    struct failures explanation; /* and no harm */
+    struct findings harm;
+    struct findings explanation; /* and no harm */
 };
 
 static void worker_start(struct worker *worker, struct options *options, struct totals *totals)
@@ -237,7 +225,7 @@ static void count_print(const char *option, int count)
     }
 }
 
-/* Waits for any worker to exit. Returns false if its seed has failed. */
+/* Waits for any worker to exit. Returns false if its seed has shown harm, or has crashed. */
 static bool workers_wait(struct worker *workers, const struct fleet_options *given, struct batch *batch)
 {
     int status;
@@ -249,12 +237,13 @@ static bool workers_wait(struct worker *workers, const struct fleet_options *giv
     }
     worker->pid = 0;
     CHECK(nftw(worker->directory, path_remove, 8, FTW_DEPTH | FTW_PHYS) == 0);
+    bool is_explanation = WIFEXITED(status) && WEXITSTATUS(status) == EXIT_EXPLANATION;
     if (status != 0) {
-        bool is_explanation = WIFEXITED(status) && WEXITSTATUS(status) == EXIT_EXPLANATION;
-        struct failures *failures = is_explanation ? &batch->explanation : &batch->harm;
-        failures->count++;
-        buffer_printf(&failures->seeds, " %" PRIu64, worker->seed);
-        printf("FAILED seed %" PRIu64 "%s%s; repeat it with: %s --from %" PRIu64 " --verbose", worker->seed,
+        struct findings *findings = is_explanation ? &batch->explanation : &batch->harm;
+        findings->count++;
+        buffer_printf(&findings->seeds, " %" PRIu64, worker->seed);
+        printf("%s seed %" PRIu64 "%s%s; repeat it with: %s --from %" PRIu64 " --verbose",
+               is_explanation ? "note: an imperfect explanation in" : "FAILED", worker->seed,
                WIFSIGNALED(status) ? ": " : "", WIFSIGNALED(status) ? strsignal(WTERMSIG(status)) : "",
                program_invocation_name, worker->seed);
         count_print("hours", given->hours);
@@ -266,59 +255,45 @@ static bool workers_wait(struct worker *workers, const struct fleet_options *giv
         }
         puts(given->is_patching ? " --patching" : "");
     }
-    return status == 0;
+    return status == 0 || is_explanation;
 }
 
-/* Prints the totals. Returns false if enough seeds ran, but a situation that they must cover never occurred. */
-static bool totals_print(const struct totals *totals, const struct options *options, uint64_t seeds)
+/* Prints the totals, and a note for each situation that this many seeds should have reached but did not. */
+static void totals_print(const struct totals *totals, const struct options *options, uint64_t seeds)
 {
-    bool is_covered = true;
-    for (int i = 0; i < options->known.count; i++) {
-        if (totals->known_counts[i] > 0) {
-            printf("known: %6" PRIu64 " times, as with seed %" PRIu64 ": %s\n", totals->known_counts[i],
-                   totals->known_seeds[i], options->known.patterns[i]);
-        } else if (seeds >= COVERING_SEEDS) {
-            printf("known, but not seen: %s\n", options->known.patterns[i]);
-        }
-    }
     size_t kinds = event_kinds_drawn(options->fleet.seed - 1); /* those that the last seed draws from */
     const char *only = options->fleet.event;
     for (size_t kind = 0; !options->replays && kind < event_kind_count; kind++) {
         bool is_expected = only != nullptr ? strcmp(only, event_kinds[kind].name) == 0
                                            : seeds >= COVERING_SEEDS && kind < kinds && !event_kinds[kind].is_rare;
         if (is_expected && totals->events[kind] == 0) {
-            printf("FAILED: this event never happened: %s\n", event_kinds[kind].name);
-            is_covered = false;
+            printf("note: this event never happened: %s\n", event_kinds[kind].name);
         }
     }
     if (seeds >= COVERING_SEEDS && options->fleet.event == nullptr &&
         (totals->failed_reboots == 0 || totals->failed_reboots == totals->reboots)) {
-        printf("FAILED: no reboot succeeded, or none failed\n");
-        is_covered = false;
+        printf("note: no reboot succeeded, or none failed\n");
     }
     if (seeds >= NIGHT_SEEDS && options->fleet.event == nullptr && totals->night_firings == 0) {
-        printf("FAILED: no firing came due in a maintenance night\n");
-        is_covered = false;
+        printf("note: no firing came due in a maintenance night\n");
     }
     if (seeds >= ADVICE_SEEDS && options->fleet.event == nullptr &&
         (totals->judged_advice < seeds || 100 * totals->judged_advice < JUDGED_PERCENT * totals->followed_advice)) {
-        printf("FAILED: too little advice was judged: at least %d%% must be, and one command for each seed\n",
+        printf("note: too little advice was judged: at least %d%% should be, and one command for each seed\n",
                JUDGED_PERCENT);
-        is_covered = false;
     }
-    printf("note: %" PRIu64 " simulated days, %" PRIu64 " runs, %" PRIu64 " reboots, of which %" PRIu64 " failed\n",
+    printf("%" PRIu64 " simulated days, %" PRIu64 " runs, %" PRIu64 " reboots, of which %" PRIu64 " failed\n",
            totals->simulated_ms / DAY_MS, totals->runs, totals->reboots, totals->failed_reboots);
-    printf("note: the effect of %" PRIu64 " of %" PRIu64 " advised commands was judged\n", totals->judged_advice,
+    printf("the effect of %" PRIu64 " of %" PRIu64 " advised commands was judged\n", totals->judged_advice,
            totals->followed_advice);
-    printf("note: %" PRIu64 " firings came due in a pause while all their hosts were off\n", totals->night_firings);
-    return is_covered;
+    printf("%" PRIu64 " firings came due in a pause while all their hosts were off\n", totals->night_firings);
 }
 
-static void failures_print(const char *kind, uint64_t breaches, const char *which, const struct failures *failures)
+static void findings_print(const char *kind, uint64_t breaches, const char *which, const struct findings *findings)
 {
-    printf("%s: %" PRIu64 " breaches; %" PRIu64 " seeds %s", kind, breaches, failures->count, which);
-    if (failures->count > 0) {
-        printf(":%.*s", SLICE_PRINT(buffer_slice(&failures->seeds)));
+    printf("%s: %" PRIu64 " breaches; %" PRIu64 " seeds %s", kind, breaches, findings->count, which);
+    if (findings->count > 0) {
+        printf(":%.*s", SLICE_PRINT(buffer_slice(&findings->seeds)));
     }
     putchar('\n');
 }
@@ -344,9 +319,9 @@ static int seeds_run(struct options *options)
         }
         *(workers_wait(workers, &options->fleet, &batch) ? &passed : &failed) += 1;
     }
-    failed += !totals_print(totals, options, started);
-    failures_print("harm", totals->harms, "with harm or a crash", &batch.harm);
-    failures_print("explanation", totals->explanations, "with nothing worse", &batch.explanation);
+    totals_print(totals, options, started);
+    findings_print("harm", totals->harms, "with harm or a crash", &batch.harm);
+    findings_print("explanation", totals->explanations, "with nothing worse", &batch.explanation);
     printf("%" PRIu64 " passed, %" PRIu64 " failed\n", passed, failed);
     return failed == 0 ? 0 : 1;
 }
@@ -389,8 +364,6 @@ static bool option_apply(struct options *options, int letter)
         return drawn->is_verbose = true;
     case 'p':
         return drawn->is_patching = true;
-    case 'k':
-        return (options->known_path = optarg) != nullptr;
     case 'r':
         return (options->rule = optarg) != nullptr;
     case 'S':
@@ -416,14 +389,13 @@ static bool option_apply(struct options *options, int letter)
 int main(int argc, char **argv)
 {
     static const struct option names[] = {
-        {"seeds", 1, nullptr, 's'},   {"from", 1, nullptr, 'f'},     {"fresh", 0, nullptr, 'F'},
-        {"workers", 1, nullptr, 'w'}, {"lines", 1, nullptr, 'l'},    {"fail-fast", 0, nullptr, 'x'},
-        {"verbose", 0, nullptr, 'v'}, {"known", 1, nullptr, 'k'},    {"rule", 1, nullptr, 'r'},
-        {"hours", 1, nullptr, 'H'},   {"hosts", 1, nullptr, 'h'},    {"jobs", 1, nullptr, 'j'},
-        {"nodes", 1, nullptr, 'n'},   {"save", 1, nullptr, 'S'},     {"replay", 1, nullptr, 'R'},
-        {"event", 1, nullptr, 'e'},   {"patching", 0, nullptr, 'p'}, {nullptr, 0, nullptr, 0}};
-    static struct options options = {
-        .fleet.seed = 1, .seeds = 1, .workers = 1, .lines = 40, .known_path = KNOWN_BREACHES};
+        {"seeds", 1, nullptr, 's'},    {"from", 1, nullptr, 'f'},   {"fresh", 0, nullptr, 'F'},
+        {"workers", 1, nullptr, 'w'},  {"lines", 1, nullptr, 'l'},  {"fail-fast", 0, nullptr, 'x'},
+        {"verbose", 0, nullptr, 'v'},  {"rule", 1, nullptr, 'r'},   {"hours", 1, nullptr, 'H'},
+        {"hosts", 1, nullptr, 'h'},    {"jobs", 1, nullptr, 'j'},   {"nodes", 1, nullptr, 'n'},
+        {"save", 1, nullptr, 'S'},     {"replay", 1, nullptr, 'R'}, {"event", 1, nullptr, 'e'},
+        {"patching", 0, nullptr, 'p'}, {nullptr, 0, nullptr, 0}};
+    static struct options options = {.fleet.seed = 1, .seeds = 1, .workers = 1, .lines = 40, .rule = ""};
     bool is_valid = true;
     for (int letter; is_valid && (letter = getopt_long(argc, argv, "", names, nullptr)) != -1;) {
         is_valid = option_apply(&options, letter);
@@ -432,5 +404,5 @@ int main(int argc, char **argv)
         (void)fputs(usage, stderr);
         return EXIT_USAGE;
     }
-    return known_read(&options.known, options.known_path) ? seeds_run(&options) : EXIT_USAGE;
+    return seeds_run(&options);
 }

@@ -8,8 +8,8 @@
 # seeds (1,000) has gone unnoticed, and fails here, as does a build without mistakes that fails the last seed too.
 # BATON_PLANTED_ROUNDS says how often each is looked for (1).
 #
-# The mistakes named fleet-* are for the fleet simulator instead, which must find a new breach with its 16 fixed seeds.
-# Those named scenario-* must fail a scenario.
+# The mistakes named fleet-* are for the fleet simulator instead, whose fixed seeds must show a breach that the build without mistakes
+# does not show. An explanation counts too, although it does not fail the simulator. Those named scenario-* must fail a scenario.
 # The last line is `N passed, N failed`.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -59,12 +59,24 @@ build() {
         mkdir -p "$home/$1" && cp "$home/tests/sim/sim" "$home/tests/contract/contract" "$home/$1"
 }
 
-# look_in_fleet NAME: a crash of the simulator does not count as a catch.
+# simulate_fleet [NAME]: runs the fixed seeds with this mistake, or with none, and leaves the output in NAME.txt or clean.txt.
+simulate_fleet() {
+    output=$home/${1:-clean}.txt
+    : >"$output"
+    { cmake --preset release -B "$home" -DBATON_PLANT="${1:-}" && cmake --build "$home" -j "$jobs" --target fleet_sim; } >"$home/build.log" 2>&1 ||
+        { echo "        | it isn't built, $home/build.log" && return 1; }
+    tests/fleet/run.sh "$home/tests/fleet/fleet_sim" --fail-fast >"$output"
+}
+
+# look_in_fleet NAME: a crash of the simulator does not count as a catch. Breaches are compared by rule and circumstances, without
+# the seed, because a mistake also changes what else happens in a seed.
 look_in_fleet() {
-    { cmake --preset release -B "$home" -DBATON_PLANT="$1" && cmake --build "$home" -j "$jobs" --target fleet_sim; } >"$home/build.log" 2>&1 ||
-        { echo "FAILED  $1: it isn't built, $home/build.log" && return 1; }
-    tests/fleet/run.sh "$home/tests/fleet/fleet_sim" --fail-fast >"$home/$1.txt"
-    breach=$(grep -m 1 '^BREACH' "$home/$1.txt") || { echo "FAILED  $1: the fixed seeds find no new breach" && return 1; }
+    [ -n "$clean_fleet" ] || { simulate_fleet && clean_fleet=passes || clean_fleet=fails; }
+    [ "$clean_fleet" = passes ] || { echo "FAILED  $1: the fixed seeds fail without it too, $home/clean.txt" && return 1; }
+    simulate_fleet "$1"
+    sed -n 's/^BREACH seed [0-9]* //p' "$home/clean.txt" >"$home/clean-breaches"
+    breach=$(grep '^BREACH' "$home/$1.txt" | grep -m 1 -vFf "$home/clean-breaches") ||
+        { echo "FAILED  $1: the fixed seeds find no new breach" && return 1; }
     echo "ok      $1: ${breach#BREACH }"
 }
 
@@ -110,6 +122,7 @@ if [ $# -eq 0 ]; then
 fi
 mkdir -p "$home"
 build clean >"$home/build.log" 2>&1 || { cat "$home/build.log" && exit 1; }
+clean_fleet=
 passed=0
 failed=0
 for name in "$@"; do

@@ -16,7 +16,7 @@ struct breach {
     /* The promise's number and what was broken, such as "2.start-while-absent". */
     const char *rule;
     /* Tags that describe the situation, separated by spaces, such as "rolling agent-stopped". They never excuse a
-     * breach. The list of known breaches matches on them. */
+     * breach. Breaches with the same rule and tags count as one fault. */
     char circumstances[BREACH_TEXT_BYTES];
     int job;         /* NONE: it concerns no single job */
     int machine;     /* NONE: it concerns no single machine */

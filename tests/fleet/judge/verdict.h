@@ -1,7 +1,4 @@
-/* verdict: how the checks of the six promises report their breaches.
- *
- * The list of known breaches can only require a tag, not its absence. So a fact whose absence matters has a tag for
- * each case, such as "rolling" and "single". */
+/* verdict: how the checks of the six promises report their breaches. */
 #ifndef BATON_FLEET_JUDGE_VERDICT_H
 #define BATON_FLEET_JUDGE_VERDICT_H
 
