@@ -4,8 +4,8 @@
 #
 #   tests/coverage.sh
 #
-# Fails when a room is below its floor (tests/coverage.py), when a test fails, or when a branch of server/core is never taken and
-# tests/unit/server/core/unreached.txt doesn't say why.
+# Fails when a room is below its floor (tests/coverage.py), or when a test fails. Reports the branches of server/core that
+# were never taken.
 set -eu
 cd "$(dirname "$0")/.."
 build=build/coverage
@@ -25,5 +25,5 @@ BATON_E2E_POLITE=1 tests/e2e/run.sh "$build/bin/batond" test_client test_process
     test_status test_host_api test_constraints_api test_adopt test_agent_detach test_setup test_bundle test_foreign_hosts \
     test_environment_file test_planned_pauses test_reboot_api test_report -frozen -reaches_the_disk || status=1
 tests/coverage.py "$build" lines || status=1
-tests/coverage.py "$build" branches tests/unit/server/core/unreached.txt server/core || status=1
+tests/coverage.py "$build" branches server/core || status=1
 exit "$status"

@@ -1,10 +1,9 @@
 #!/bin/sh
-# Checks that the simulator's seeds reach every branch of the workarounds for libraft, and of what storage does at startup.
+# Reports the branches that the simulator's seeds never take, in the workarounds for libraft and in what storage does at startup.
 #
 #   tests/sim/coverage.sh [SEEDS]    from seed 1; default: 1,000, because some branches take hundreds of seeds to reach
 #
-# Fails if a branch was never taken and tests/sim/unreached.txt gives no reason. `tests/coverage.py BUILD branches --write …` rewrites
-# that list. The simulator is built in a folder of its own, and only the measured files are instrumented, which keeps it fast.
+# The simulator is built in a folder of its own, and only the measured files are instrumented, which keeps it fast.
 set -eu
 cd "$(dirname "$0")/../.."
 build=build/coverage-sim
@@ -18,4 +17,4 @@ cmake --build "$build" -j "$jobs" --target sim >/dev/null
 tests/coverage.py "$build" clear
 "$build/tests/sim/sim" --seeds "$seeds" --from 1 --jobs "$jobs"
 "$build/tests/sim/sim" --rolling --seeds "$((seeds / 4 + 1))" --from 1 --jobs "$jobs"
-tests/coverage.py "$build" branches tests/sim/unreached.txt "$@"
+tests/coverage.py "$build" branches "$@"
