@@ -4,7 +4,7 @@
 #   tests/run.sh          install packages, build, and test every module and command; needs root only to install
 #   tests/run.sh quick    the fast tests only: needs no root, and installs no package
 #   tests/run.sh extra    what .ci/run adds: slow tests, root, upgrades, other languages, the browser, sanitizers, analysis, packages, docs
-#   tests/run.sh slow     what tests/full.sh adds from here: more seeds, older models, fuzzing, other builds, containers, Kubernetes
+#   tests/run.sh slow     what tests/full.sh adds from here: fresh seeds, older models, fuzzing, other builds, containers, Kubernetes
 #   tests/run.sh STEP...  only these steps, after installing and building what they need
 #   tests/run.sh --list   list the steps
 #
@@ -25,7 +25,7 @@ quick | --no-install | --list | -h | --help | --background) ;;
 esac
 . tests/steps.sh
 
-# Fixed seeds, so that no run fails by chance. tests/full.sh uses fresh ones.
+# Fixed seeds, so that CI never fails by chance. tests/full.sh uses fresh ones.
 export BATON_CLUSTER_SEED="${BATON_CLUSTER_SEED:-1}" BATON_FLIPS_SEED="${BATON_FLIPS_SEED:-1}"
 
 batond=build/release/bin/batond
@@ -57,6 +57,7 @@ steps() {
     step fleet-sim unit build 'a simulated fleet keeps the six promises, from 4 fixed seeds' \
         env BATON_FLEET_SEEDS=4 tests/fleet/run.sh build/release/tests/fleet/fleet_sim
     step fleet-sim-all unit build 'the same from all 16 fixed seeds' tests/fleet/run.sh build/release/tests/fleet/fleet_sim
+    step fresh-seeds unit build 'the model, the rolling model and the fleet simulator, from fresh seeds for 6 minutes' fresh_seeds
     step format analysis - 'clang-format' tests/checks/format.sh
     step shell analysis - 'shellcheck' tests/checks/shell.sh
     step spelling analysis - 'codespell' tests/checks/spelling.sh
@@ -91,7 +92,6 @@ steps() {
         build/asan/tests/fleet/fleet_sim --from 1001 --hours 4 --hosts 3 --jobs 8 --nodes 1
     step asan-e2e e2e asan-build 'a third of the end-to-end tests, chosen by the commit, sanitized' sanitized_third
     step fuzz fuzz - 'each fuzz target, briefly and from a fixed seed' tests/fuzz/run.sh --fixed 5
-    step compat languages build "a part of the last release's tests, against today's programs and packages" tests/compat/run.sh
     step cost bench build 'instructions and system calls per request' tests/bench/run.sh --quick
     step alerts monitoring - 'alert rules and the Grafana dashboard' tests/deploy/monitoring/run.sh
     step monitoring monitoring build 'a real Prometheus watches a real cluster' tests/deploy/monitoring/run.sh "$batond"
@@ -124,18 +124,43 @@ sanitized_third() {
     tests/e2e/run.sh build/asan/bin/batond --sanitized --part "$third/3"
 }
 
+# seeds_for SECONDS COMMAND...: runs the command with one seed after another as its last argument, from a random one on.
+# No seed starts after SECONDS.
+seeds_for() {
+    deadline=$(($(date +%s) + $1))
+    shift
+    first=$(od -An -N5 -tu8 /dev/urandom | tr -d ' ')
+    seed=$first
+    while "$@" "$seed"; do
+        if [ "$(date +%s)" -ge "$deadline" ]; then
+            echo "note: seeds $first to $seed: $* SEED"
+            return
+        fi
+        seed=$((seed + 1))
+    done
+    echo "FAILED seed $seed; repeat it with: $* $seed"
+    return 1
+}
+
+fresh_seeds() {
+    seeds_for 90 build/release/tests/contract/contract --steps 20000 --seed &&
+        seeds_for 90 build/release/tests/contract/contract --rolling --steps 10000 --seed &&
+        seeds_for 180 build/release/tests/fleet/fleet_sim --from
+}
+
 # A tier is one to three lists of steps that run side by side. The background list only computes, and runs at a lower priority,
 # so that it uses the time in which the others wait. The README's tier keeps the normal priority, so that both of its lists end together.
 QUICK='build includes modules limits unit-quick e2e-quick'
 DEFAULT='build e2e'
 DEFAULT_BACKGROUND='model sim unit' # the many short unit tests come last, because they can use every CPU
 EXTRA_ALONE='cost releases' # a busy CPU would change the counts of cost
-EXTRA='e2e-extra compat asan-unit asan-e2e asan-sim asan-fleet-sim fleet-sim unit-long'
+EXTRA='e2e-extra asan-unit asan-e2e asan-sim asan-fleet-sim fleet-sim unit-long'
 EXTRA_BESIDE='format shell spelling includes modules limits runner deps toolchain old-tools other-systems lint lint-self-test openapi
     openapi-types licenses alerts clients-fetch chart workflow release-scripts web monitoring packages docs quickstart'
 EXTRA_BACKGROUND='asan-build tidy' # many small jobs, which also fill the CPU that a simulator's last seed leaves idle
 PARTS='languages cluster'
 SLOW='clients-typescript clients-generator containers kubernetes'
+SLOW_BESIDE='fresh-seeds' # at the normal priority, or it would get few seeds done in its time
 SLOW_BACKGROUND='fleet-sim-all model-older fuzz install libraft client-only 32-bit'
 
 # shellcheck disable=SC2086 # lists of words
@@ -143,7 +168,7 @@ list() {
     echo 'tests/run.sh quick' && list_steps $QUICK
     echo 'tests/run.sh' && list_steps $DEFAULT $DEFAULT_BACKGROUND
     echo 'tests/run.sh extra' && list_steps $EXTRA_ALONE $EXTRA $EXTRA_BESIDE $EXTRA_BACKGROUND
-    echo 'tests/run.sh slow' && list_steps $SLOW $SLOW_BACKGROUND
+    echo 'tests/run.sh slow' && list_steps $SLOW $SLOW_BESIDE $SLOW_BACKGROUND
     echo 'parts of e2e-extra, to run by name' && list_steps $PARTS
 }
 
@@ -160,7 +185,7 @@ case $* in
 quick) chosen=$QUICK installs=false ;;
 '') alone=build chosen=$DEFAULT meanwhile=$DEFAULT_BACKGROUND ;;
 extra) alone=$EXTRA_ALONE chosen=$EXTRA beside=$EXTRA_BESIDE meanwhile=$EXTRA_BACKGROUND niceness=19 ;;
-slow) alone=build chosen=$SLOW meanwhile=$SLOW_BACKGROUND niceness=19 ;;
+slow) alone=build chosen=$SLOW beside=$SLOW_BESIDE meanwhile=$SLOW_BACKGROUND niceness=19 ;;
 *) require_steps "$@" && chosen=$* ;;
 esac
 

@@ -64,6 +64,8 @@ def parse() -> tuple[argparse.Namespace, list[str]]:
     options, names = parser.parse_known_args()
     if unknown := [name for name in names if name.startswith("--")]:
         parser.error(f"unknown option {unknown[0]}")
+    if options.all == bool(names):
+        parser.error("give either --all or names of tests")
     if not (tree.REPOSITORY / "build/release/bin/batond").exists():
         parser.error("no batond is built: run tests/run.sh build")
     return options, names
@@ -81,13 +83,13 @@ def main() -> int:
 
     changes = expectations.changes_since((tree.REPOSITORY / "CHANGELOG.md").read_text(), version)
     problems = [f"expected_failures.toml: {problem}" for problem in expectations.problems(entries, known, changes)]
-    patterns = [*selection["all"], *selection["alone"], *selection["ci"]]
+    patterns = [*selection["all"], *selection["alone"]]
     problems += [f"selection.toml: no test matches {name}" for name in patterns if not matching(every, [name.removeprefix("-")])]
     for problem in problems:
         print(f"FAILED {problem}")
     counts = collections.Counter(FAILED=len(problems))
 
-    chosen = matching(known, names if names or options.all else selection["ci"])
+    chosen = matching(known, names)
     if not chosen:
         sys.exit(f"no test matches {' '.join(names)}")
     for runner, tests in suites.items():

@@ -1,9 +1,9 @@
 #!/bin/sh
 # Runs the client, API and conformance tests of the last release against today's programs, libbaton and packages.
 #
-#   tests/compat/run.sh [--all] [--jobs N] [NAME...] [-NAME...]
+#   tests/compat/run.sh [--jobs N] --all | NAME... [-NAME...]
 #
-#   --all        all of them, the long ones too (default: the part that CI runs)
+#   --all        all of them, the long ones too
 #   NAME, -NAME  of all of them, those whose names (test_MODULE.test_FUNCTION) contain one of NAME, and none of -NAME
 #   --jobs N     as for tests/e2e/run.sh
 #
