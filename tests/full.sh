@@ -1,12 +1,16 @@
 #!/bin/sh
-# Runs the long and the randomly seeded tests. They take hours, and need root and about 10 GiB of memory.
+# Runs the long and the randomly seeded tests that a release needs. They take hours, and need root and about 10 GiB of memory.
 #
-#   tests/full.sh [--restart] [MINUTES] [STEP...]
-#   tests/full.sh --list
+#   tests/full.sh [--restart] [MINUTES]            the steps that are due
+#   tests/full.sh [--restart] [MINUTES] STEP...    these steps, due or not; --all for all of them
+#   tests/full.sh --list                           each step, whether it is due, and its folders
+#
+# A step is due if its folders in tests/folders.txt have changed since the last release, and it has not passed since. A run with
+# MINUTES of 60 or more records the passes in tests/passed.txt: commit that file.
 #
 # MINUTES (default 60) is the time for each of the two simulators, and for fuzzing with all targets together. Below 60 it also reduces the numbers
-# of rounds that --list shows, except those of fleet, rounds, disk-faults and sim-coverage. `tests/full.sh 1` is a short run that has every
-# step, but it leaves out checks that need a large sample, such as the failover time. Named steps run one at a time.
+# of rounds that --list shows, except those of fleet, rounds, disk-faults and sim-coverage. `tests/full.sh 1` is a short run,
+# which leaves out checks that need a large sample, such as the failover time. Named steps run one at a time.
 #
 # A run can be resumed: it skips the steps that have passed with the same sources and MINUTES, and skipped no test. --restart runs the
 # chosen steps again. The last line is `N passed, N failed[, N skipped]`, and the exit code is 0 if none failed.
@@ -15,6 +19,7 @@ set -u
 cd "$(dirname "$0")/.." || exit 1
 script=$PWD/tests/full.sh
 . tests/steps.sh
+. tests/due.sh
 
 export BATON_WERROR=ON # for the release preset
 batond=build/release/bin/batond
@@ -66,11 +71,11 @@ steps() {
     step asan-slow unit asan-build 'the unit tests, model tests and scenarios that CI runs only without sanitizers' \
         run_ctest asan -L '^(slow|contract|core|replica|fleet)$'
     step asan-e2e-all e2e asan-build 'end-to-end tests, sanitized' tests/e2e/run.sh build/asan/bin/batond --sanitized
-    step coverage e2e - 'line and branch coverage' tests/coverage.sh
-    step sim-coverage unit - 'which branches the simulator reaches' tests/sim/coverage.sh
+    step coverage e2e - 'line coverage, and a report of the unreached branches of server/core' tests/coverage.sh
+    step sim-coverage unit - 'reports the branches that the simulator does not reach' tests/sim/coverage.sh
     step planted unit - 'each planted bug is found: 20 times, or by the fixed seeds of the fleet simulator' repeat BATON_PLANTED_ROUNDS=20 tests/planted/run.sh
     step tidy-all analysis build "clang-tidy, with the static analyzer on the tests too" tests/checks/tidy.sh --all
-    step valgrind bench - "core's unit tests under valgrind" tests/checks/valgrind.sh
+    step valgrind bench - "core's unit tests under valgrind, on a build that does not zero variables" tests/checks/valgrind.sh
     step model-fresh unit build 'the reference model, from fresh seeds' \
         build/release/tests/contract/contract --fresh --seeds "$((100 + $(scaled 400)))" --steps 20000 # rare events need 100
     step model-rolling unit build 'the reference model with rolling jobs, from fresh seeds' \
@@ -144,34 +149,55 @@ sources() {
         echo "$0: git cannot read this checkout, so this run cannot be resumed" >&2
         commit=unknown-$$
     }
-    changes=$({ git diff HEAD && git ls-files -z --others --exclude-standard | xargs -0r cksum; } 2>/dev/null | cksum)
+    changes=$({ git diff HEAD -- ":!$PASSED" && git ls-files -z --others --exclude-standard | xargs -0r cksum; } 2>/dev/null | cksum)
     echo "$commit-${changes%% *}"
 }
 
-# Prints the steps that are in none of these lists.
-print_if_ordinary() {
-    case " $WAITING $COMPUTING $SINGLE_CPU $ALONE " in
-    *" $1 "*) ;;
-    *) echo "$1" ;;
-    esac
+print_plan() {
+    printf '  %-18s %-10s %s\n' "$1" "$(step_state "$1")" "$4"
+    folders "$1" | xargs -r echo "$(printf '%31s' '')"
+}
+
+print_with_earlier_steps() {
+    [ "$3" = - ] || with_step "$3" print_with_earlier_steps
+    echo "$1"
+}
+
+print_if_due() {
+    [ "$(step_state "$1")" != due ] || print_with_earlier_steps "$@"
+}
+
+# A short run proves less than a release needs, but its failure counts.
+note_result() {
+    if ! has_passed "$1"; then
+        record_pass "$1"
+    elif [ "$minutes" -ge 60 ] && has_passed_without_skips "$1" && [ -f "$results/.$1.digest" ]; then
+        record_pass "$1" "$(cat "$results/.$1.digest")"
+    fi
+}
+
+# chosen_of NAME...: prints those that belong to this run.
+chosen_of() {
+    printf '%s\n' "$@" | grep -xF "$chosen"
 }
 
 # shellcheck disable=SC2046,SC2086 # lists of words
-run_all() {
+run_overlapped() {
     export BATON_TEST_MINUTES="$minutes"
-    run build
-    start_background 0 $WAITING
-    start_background 19 $COMPUTING
-    start_background 19 $SINGLE_CPU
-    run $(with_step '' print_if_ordinary)
+    run $(chosen_of build)
+    start_background 0 $(chosen_of $WAITING)
+    start_background 19 $(chosen_of $COMPUTING)
+    start_background 19 $(chosen_of $SINGLE_CPU)
+    run $(echo "$chosen" | grep -vxF "$(printf '%s\n' $WAITING $COMPUTING $SINGLE_CPU $ALONE)")
     finish_background
-    run $ALONE
+    run $(chosen_of $ALONE)
 }
 
+on_result=note_result
 restarts=false
 minutes=60
 case ${1:-} in
---list) with_step '' print_description; exit ;;
+--list) with_step '' print_plan; exit ;;
 -h | --help) usage; exit ;;
 --background) results=$BATON_TEST_RESULTS minutes=$BATON_TEST_MINUTES; shift; run_background "$@"; exit ;;
 --restart) restarts=true && shift ;;
@@ -180,15 +206,25 @@ case ${1:-x} in
 *[!0-9]*) ;;
 *) minutes=$1 && shift ;;
 esac
-require_steps "$@"
-runner=run
-# shellcheck disable=SC2046 # a list of words
-[ $# -gt 0 ] || { runner=run_all && set -- $(with_step '' print_name); }
+runner=run_overlapped
+case $* in
+'') chosen=$(with_step '' print_if_due | awk '!seen[$0]++') ;;
+--all) chosen=$(with_step '' print_name) ;;
+*) require_steps "$@" && runner=run chosen=$* ;;
+esac
+[ -n "$chosen" ] || { printf 'No step is due.\n\n0 passed, 0 failed\n' && exit; }
+# shellcheck disable=SC2086 # a list of words
+set -- $chosen
 
 results=$logs/full/$(sources)-$minutes
 mkdir -p "$results" || exit 1
 ! "$restarts" || (cd "$results" && rm -f -- "$@")
 echo "$(git log -1 --format=%h 2>/dev/null) on $(uname -srm) with $jobs CPUs, $(date -u +%Y-%m-%dT%H:%M:%SZ)"
+echo "steps: $*"
+# The digests are taken now, so that a file which is edited during the run makes its steps due again.
+for name in "$@"; do
+    [ -z "$(folders "$name")" ] || folders_digest "$name" >"$results/.$name.digest"
+done
 rm -f "$results"/*build # the build trees may have changed since
 resume "$@"
 install_packages "$@"

@@ -5,6 +5,7 @@
 #              PACKAGES is a group of tests/deps.sh, AFTER a step that must pass first; either may be `-`
 #   $script    its own absolute path
 #   $results   a folder with one file per finished step: its numbers of passed, failed and skipped tests
+#   $on_result optional: a function that is called with the name of each step that has run
 #
 # A step runs at most once per results folder. It counts as one test, unless it is ctest or its last line is `N passed, N failed`.
 # A step that exits with 77 is skipped, and its last line says why. Its output goes to build/tests/NAME.log; lines that
@@ -110,6 +111,10 @@ has_passed() {
     [ -f "$results/$1" ] && read -r _ failures _ <"$results/$1" && [ "$failures" -eq 0 ]
 }
 
+has_passed_without_skips() {
+    grep -qs ' 0 0$' "$results/$1"
+}
+
 # list_failures [NAME...]: repeats what failed at the end of a run, where a truncated CI log still shows it.
 list_failures() (
     cd "$results" || exit
@@ -135,7 +140,7 @@ summary() {
 # resume NAME...: keeps the results of the steps that passed without skipping anything, so that only the others run again.
 resume() {
     for name in "$@"; do
-        if grep -qs ' 0 0$' "$results/$name"; then
+        if has_passed_without_skips "$name"; then
             printf 'ok      %s (passed earlier)\n' "$name"
         else
             rm -f "$results/$name"
@@ -197,6 +202,7 @@ execute_row() {
         return
     elif [ "$after" = - ] || has_passed "$after"; then
         execute "$name" "$@"
+        "${on_result:-true}" "$name"
     else
         echo 0 1 0 >"$results/$name"
         rm -f "$logs/$name.log"
