@@ -167,11 +167,15 @@ print_if_due() {
     [ "$(step_state "$1")" != due ] || print_with_earlier_steps "$@"
 }
 
-# A short run proves less than a release needs, but its failure counts.
+# A short run proves less than a release needs, but its failure counts. Some tests are skipped even for root, because they need an
+# optional program; they must not keep their step due for ever.
 note_result() {
-    if ! has_passed "$1"; then
+    read -r passes failures skips <"$results/$1"
+    if [ "$failures" -gt 0 ]; then
         record_pass "$1"
-    elif [ "$minutes" -ge 60 ] && has_passed_without_skips "$1" && [ -f "$results/.$1.digest" ]; then
+    elif [ "$skips" -gt 0 ] && [ "$(id -u)" -ne 0 ]; then
+        return
+    elif [ "$passes" -gt 0 ] && [ "$minutes" -ge 60 ] && [ -f "$results/.$1.digest" ]; then
         record_pass "$1" "$(cat "$results/.$1.digest")"
     fi
 }

@@ -111,10 +111,6 @@ has_passed() {
     [ -f "$results/$1" ] && read -r _ failures _ <"$results/$1" && [ "$failures" -eq 0 ]
 }
 
-has_passed_without_skips() {
-    grep -qs ' 0 0$' "$results/$1"
-}
-
 # list_failures [NAME...]: repeats what failed at the end of a run, where a truncated CI log still shows it.
 list_failures() (
     cd "$results" || exit
@@ -140,7 +136,7 @@ summary() {
 # resume NAME...: keeps the results of the steps that passed without skipping anything, so that only the others run again.
 resume() {
     for name in "$@"; do
-        if has_passed_without_skips "$name"; then
+        if grep -qs ' 0 0$' "$results/$name"; then
             printf 'ok      %s (passed earlier)\n' "$name"
         else
             rm -f "$results/$name"

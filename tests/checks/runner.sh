@@ -73,7 +73,7 @@ make_repository() {
     touch repository/tests/passed.txt repository/.git-blame-ignore-revs
     printf '#!/bin/sh\n' >repository/tests/deps.sh
     printf '#!/bin/sh\nprintenv PATH\n' >repository/deploy/toolchain.sh
-    printf '#!/bin/sh\necho coverage >>../runs\n' >repository/tests/coverage.sh
+    printf '#!/bin/sh\necho coverage >>../runs\ntest ! -e ../skip || exit 77\n' >repository/tests/coverage.sh
     cat >repository/tests/planted/run.sh <<'END'
 #!/bin/sh
 echo planted >>../runs
@@ -113,7 +113,8 @@ full_ignores_other_changes() {
 }
 
 full_records_a_pass() {
-    echo change >repository/server/a.c && full_runs 0 coverage 1 && is_due coverage && full_runs 0 coverage && is_due ''
+    echo change >repository/server/a.c && full_runs 0 coverage 1 && is_due coverage &&
+        touch skip && full_runs 0 coverage && is_due coverage && rm skip && full_runs 0 coverage && is_due ''
 }
 
 full_knows_passes_in_a_clone() {
@@ -209,7 +210,7 @@ check 'an unknown step is an error' ends 64 "./script: unknown step or option 'n
 check 'every step of tests/run.sh is in a tier' tiers_have_every_step
 check 'every step of tests/full.sh has folders, and they exist' folders_are_complete
 check 'a change in other folders, or a mechanical one, makes no step due' full_ignores_other_changes
-check 'a due step runs, and is no longer due once it has passed at full length' full_records_a_pass
+check 'a due step runs, and is no longer due once it has passed, but not by a short run or a skip' full_records_a_pass
 check 'a clone knows the passes, and a shallow one takes all folders as changed' full_knows_passes_in_a_clone
 check 'a new or deleted file makes a step due again, and so does a failure' full_repeats_changed_and_failed_steps
 check 'tests/full.sh resumes after a failure' full_resumes
