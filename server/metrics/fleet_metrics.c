@@ -201,7 +201,9 @@ void fleet_metrics_render(const struct fleet_metrics *metrics, struct buffer *te
     for (unsigned state = 0; state < JOB_STATES; state++) {
         put_by_state(text, "baton_jobs", job_state_names[state], metrics->scan.counts[state]);
     }
-    exposition_family(text, job_family, "gauge", "1 for the current state of a job with a policy or a timetable.");
+    exposition_family(text, job_family, "gauge",
+                      "1 for the current state of a job with a policy or a timetable. Covers up to 10,000 jobs with a "
+                      "problem, and as many without.");
     buffer_append_slice(text, buffer_slice(&metrics->job_samples));
     exposition_family(
         text, ack_family, "gauge",

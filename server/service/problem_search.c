@@ -195,7 +195,8 @@ static bool repeats_series(const struct problem *problem, const struct problem *
 void problems_render_metrics(const struct problem_list *list, struct buffer *text)
 {
     static const char family[] = "baton_problem";
-    exposition_family(text, family, "gauge", "1 for each problem of a host or the cluster, acknowledged or not.");
+    exposition_family(text, family, "gauge",
+                      "1 for each problem of a host or the cluster, acknowledged or not. A follower has only its own.");
     const struct problem *before = nullptr;
     for (size_t i = 0; i < problem_list_size(list); i++) {
         const struct problem *problem = problem_list_at(list, i);
