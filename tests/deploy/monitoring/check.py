@@ -71,10 +71,12 @@ def each_alert_is_tested_and_explained():
     tests = [test for path in TESTS for test in yaml.safe_load(path.read_text(encoding="utf-8"))["tests"]]
     tested = {(case["alertname"], bool(case["exp_alerts"])) for test in tests for case in test.get("alert_rule_test", [])}
     assert tested == {(name, fires) for name in alerts() for fires in (True, False)}, "each fires in a test, and is quiet in one"
-    explained = dict(re.findall(r"^### (Baton\w+)\n\n((?:.+\n)+)", PAGE, re.MULTILINE))
+    explained = {name: (anchor, cells) for anchor, name, cells in re.findall(r'^\| <a id="(\w+)"></a>(Baton\w+) \|(.*)\|$', PAGE, re.MULTILINE)}
     assert set(explained) == set(alerts()), f"the runbook lacks or has too many: {set(explained) ^ set(alerts())}"
     for name, rule in alerts().items():
-        assert re.search(r"\*\*Cause\*\*.*\*\*Check\*\*.*\*\*Fix\*\*", explained[name], re.DOTALL), f"the runbook of {name}"
+        anchor, cells = explained[name]
+        assert anchor == name.lower(), f"the anchor of {name}"
+        assert [bool(cell.strip()) for cell in cells.split("|")] == [True] * 3, f"{name} needs a cause, a check and a fix"
         assert rule["labels"]["severity"] in ("critical", "warning"), name
         assert rule["annotations"]["runbook_url"] == f"docs/operations/monitoring.md#{name.lower()}", name
         summary = rule["annotations"]["summary"]
