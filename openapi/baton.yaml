@@ -185,6 +185,33 @@ info:
     - **Admin writes** are recorded in [`GET /actions`](#listActions). If the body has no `actor` or `reason`, send them
       percent-encoded in the headers `Baton-Actor` and `Baton-Reason`. The limits of those fields apply.
 
+    ## Limits
+
+    Each field's schema has its own limit. These limits apply as well:
+
+    | What | Limit | Beyond it |
+    |---|---|---|
+    | JSON values in a body | 8,192, or 32,768 in a batch of acquires or a heartbeat | 400 |
+    | Memory for a parsed request | 4 MiB, which is enough within the other limits | 400 or 413 |
+    | Memory for the request line and headers | 32 KiB, less 2 KiB for the response: about 26 KiB of text, or about 220 headers, cookies and query parameters | 414 or 431. With no memory left for that response, as with 900 cookies, the connection is closed. |
+    | Causes that one acknowledgement covers, counted per host | 1,000 | 400 |
+    | Waiting requests | 100,000 | 503 |
+    | Requests in progress on a node | 12,000 | 503 |
+    | Undecided writes on a node, and likewise reads | 16,384 | 503 |
+    | Writes and their results on the way to one other node | 8 MiB | 503 or 504 |
+    | Connections that a node reserves for short requests, such as renewals | 500 | Long requests get 503. The reserve does not replace a firewall. |
+    | Time for which a connection may be idle | 120 seconds, or less on a full node | The connection is closed. |
+    | Time to renew a `provisional` grant | 5 s | The grant ends. |
+    | Time by which a host may ask early under an enforced timetable | 1 hour | 409 |
+    | Silence of an agent | 30 s | The agent is down. |
+    | Acknowledgement without `ttl_ms` | 7 days | It ends. |
+    | Backups that a node sends at once | 1 | 503 |
+    | Time for which a backup's download can delay a node's snapshot | 60 s | The download is aborted. |
+    | Page of hosts | 2 MiB | Continue at `next`. |
+    | Page of jobs with their details | 100 jobs | Continue at `next`. |
+
+    The manual's page "Limits" says how much a cluster can store.
+
     ## Quotas and removed API tokens
 
     In the `--tokens` file, quotas follow the hash on an API token's line. There are none by default.

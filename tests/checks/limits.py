@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Checks that each limit in server/base/limits.h says what happens past it, that tests/limits.txt names an existing test for it,
-and that docs/reference/limits.md has the right values, and every limit that refuses a request or stops a node.
+and that the docs and OpenAPI have the right values, and between them every limit that refuses a request or stops a node.
 
-On that page, a value is followed by the name of its limit in a comment: `64 KiB<!--LIMIT_BODY_BYTES-->`.
+In the docs, a value is followed by the name of its limit in a comment: `1 GiB<!--LIMIT_STATE_BYTES-->`.
+For OpenAPI, tests/checks/limits_in_openapi.txt says where each value stands.
 """
 
 import pathlib
@@ -10,10 +11,12 @@ import re
 import sys
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
-PAGE = TOP / "docs/reference/limits.md"
+PAGES = (TOP / "docs/reference/limits.md", TOP / "docs/reference/metrics.md", TOP / "docs/internals/limits.md")
+PLACES = TOP / "tests/checks/limits_in_openapi.txt"
 DEFINE = re.compile(r"^#define (LIMIT_[A-Z0-9_]+) +(.+)$")
 UNITS = {"KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30, "ms": 1, "s": 1000, "hour": 3_600_000, "days": 86_400_000}
-STATED = re.compile(rf"(\d[\d,]*)(?: ({'|'.join(UNITS)}))?<!--(LIMIT_\w+)-->")
+VALUE = rf"(\d+(?:,\d{{3}})*)(?: ({'|'.join(UNITS)})\b)?"
+STATED = re.compile(rf"{VALUE}<!--(LIMIT_\w+)-->")
 
 REFUSAL = re.compile(r"Past it: .*\b([45]\d\d|exit 6\d)\b")
 
@@ -67,22 +70,44 @@ def check_tests(names):
             fail(f"tests/limits.txt names no test that reaches {name}")
 
 
-def check_page(values, refusing):
-    text = PAGE.read_text(encoding="utf-8")
+def stated_in_page(page: pathlib.Path) -> list[tuple[str, str, str]]:
+    """The number, unit and limit of each value."""
+    text = page.read_text(encoding="utf-8")
     stated = STATED.findall(text)
     if not stated or len(stated) != text.count("<!--"):
-        fail(f"{PAGE}: each comment must name a limit and directly follow its value, in one of the units {', '.join(UNITS)}")
-    for number, unit, name in stated:
-        if int(number.replace(",", "")) * UNITS.get(unit, 1) != values.get(name):
-            fail(f"{PAGE} has {number} {unit} for {name}, but limits.h has {values.get(name)}")
-    if missing := refusing - {name for _, _, name in stated}:
-        fail(f"{PAGE} lacks {', '.join(sorted(missing))}")
+        fail(f"{page}: each comment must name a limit and directly follow its value, in one of the units {', '.join(UNITS)}")
+    return stated
+
+
+def stated_in_openapi() -> list[tuple[str, str, str]]:
+    """The number, unit and limit of each value."""
+    text = " ".join((TOP / "openapi/baton.yaml").read_text(encoding="utf-8").split())
+    stated = []
+    for line in PLACES.read_text(encoding="utf-8").splitlines():
+        if not line or line.startswith("#"):
+            continue
+        name, place = line.split(maxsplit=1)
+        found = re.search(".*?".join(re.escape(part) for part in place.split(" … ")) + " " + VALUE, text)
+        if not found:
+            fail(f"openapi/baton.yaml has no value for {name} after {place!r}")
+        stated.append((found[1], found[2] or "", name))
+    return stated
+
+
+def check_values(values: dict[str, int], refusing: set[str]) -> None:
+    files = {str(page): stated_in_page(page) for page in PAGES} | {"openapi/baton.yaml": stated_in_openapi()}
+    for file, stated in files.items():
+        for number, unit, name in stated:
+            if int(number.replace(",", "")) * UNITS.get(unit, 1) != values.get(name):
+                fail(f"{file} has {number} {unit} for {name}, but limits.h has {values.get(name)}")
+    if missing := refusing - {name for stated in files.values() for _, _, name in stated}:
+        fail(f"neither {PAGES[0]} nor {PLACES} has {', '.join(sorted(missing))}")
 
 
 def main():
     values, refusing = limits()
     check_tests(values)
-    check_page(values, refusing)
+    check_values(values, refusing)
 
 
 if __name__ == "__main__":
