@@ -35,24 +35,18 @@ baton_room(core
         ledger/cursor.c
         ledger/declare.c
         ledger/declarers.c
-        ledger/halt.c
         ledger/joined.c
         ledger/last_request.c
         ledger/local_time.c
-        ledger/participants.c
         ledger/lost_periods.c
         ledger/migration.c
         ledger/outdated.c
         ledger/sides.c
         ledger/parents.c
         ledger/precedence.c
-        ledger/reboot_history.c
         ledger/reboots.c
-        ledger/rollout.c
         ledger/settle.c
-        ledger/skips.c
         ledger/soundness.c
-        ledger/stages.c
         ledger/view.c
         load.c
         lock_table.c
@@ -79,6 +73,12 @@ baton_room(core
         model/wall_end.c
         pause_list.c
         restore.c
+        rolling/halt.c
+        rolling/participants.c
+        rolling/reboot_history.c
+        rolling/rollout.c
+        rolling/skips.c
+        rolling/stages.c
         status/acknowledgement.c
         status/double_runs.c
         status/history.c

@@ -9,10 +9,10 @@
 #include <stdlib.h>
 
 #include "core/commands/apply.h"
-#include "core/ledger/halt.h"
 #include "core/ledger/lost_periods.h"
 #include "core/ledger/settle.h"
 #include "core/model/feature_version.h"
+#include "core/rolling/halt.h"
 #include "core/store/deadline_heap.h"
 #include "core/store/downtime.h"
 #include "core/store/draft.h"

@@ -146,7 +146,7 @@ enum turn_pause {
     TURN_PAUSE_NONE,
     TURN_PAUSE_OWN,     /* the pause after the participant's own turn, which holds back nobody else */
     TURN_PAUSE_SHARED,  /* pauses occupy the remaining slots of the job or its group */
-    TURN_PAUSE_ROLLOUT, /* the wait for the hosts of a new job (ledger/rollout.h), which leaves the slots free */
+    TURN_PAUSE_ROLLOUT, /* the wait for the hosts of a new job (rolling/rollout.h), which leaves the slots free */
 };
 
 /* A preview of the outcome that an acquire would have at the current state time. The leader's wait queue uses it to

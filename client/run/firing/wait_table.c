@@ -1,7 +1,7 @@
 /* The table of how long a host keeps asking (see wait_table.h).
  *
  * The service relies on some cells of this table to determine when no host will ask for a firing any more
- * (core/ledger/last_request.c), and when a pause or drain has ended a host's turn (core/ledger/skips.c). Its
+ * (core/ledger/last_request.c), and when a pause or drain has ended a host's turn (core/rolling/skips.c). Its
  * predictions must hold for older agents too, so a change here must never make a host give up sooner than a released
  * version does. */
 #include "run/firing/wait_table.h"

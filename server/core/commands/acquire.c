@@ -11,11 +11,11 @@
 
 #include "core/commands/apply.h"
 #include "core/ledger/declare.h"
-#include "core/ledger/participants.h"
 #include "core/ledger/precedence.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
+#include "core/rolling/participants.h"
 #include "core/store/event.h"
 #include "core/store/fleet.h"
 #include "core/store/freezes.h"

@@ -7,7 +7,7 @@
 #define BATON_CORE_COMMANDS_ACQUIRE_H
 
 #include "core/ledger/settle.h"
-#include "core/ledger/stages.h"
+#include "core/rolling/stages.h"
 #include "core/store/table.h"
 
 /* The trigger that the acquire's occurrence names. All zero: it names none. */

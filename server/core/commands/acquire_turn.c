@@ -1,9 +1,9 @@
 /* The checks that decide whether it is a participant's turn in a round of a rolling job: stages, stage reports, and the
- * order within a stage. ledger/stages.h has the rules. */
+ * order within a stage. rolling/stages.h has the rules. */
 #include "core/commands/acquire.h"
-#include "core/ledger/rollout.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
+#include "core/rolling/rollout.h"
 #include "core/store/draft.h"
 #include "core/store/job.h"
 #include "core/store/job_halt.h"
@@ -118,7 +118,7 @@ bool acquire_refuses_stage(struct acquisition *acquisition)
 }
 
 /* Delays a turn during the first seconds of a new job with stages, until the job's other hosts have joined
- * (ledger/rollout.h). Only provisional acquires are delayed: the agents of all releases send those, and retry. Another
+ * (rolling/rollout.h). Only provisional acquires are delayed: the agents of all releases send those, and retry. Another
  * client may not expect this refusal. */
 bool acquire_refuses_rollout(struct acquisition *acquisition)
 {

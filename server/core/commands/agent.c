@@ -4,8 +4,8 @@
  * A full heartbeat carries the agent's report, and a short one only the report's revision (model/fleet.h). */
 #include "core/commands/apply.h"
 #include "core/ledger/declarers.h"
-#include "core/ledger/participants.h"
 #include "core/model/feature_version.h"
+#include "core/rolling/participants.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
 #include "core/store/fleet.h"

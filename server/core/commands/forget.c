@@ -1,9 +1,9 @@
 /* Two commands for an admin's repairs: clearing the occurrences that a schedule remembers, and purging a schedule or a
  * whole rolling job. */
 #include "core/commands/apply.h"
-#include "core/ledger/participants.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
+#include "core/rolling/participants.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
 #include "core/store/job.h"

@@ -14,8 +14,8 @@
  * them, the host's other jobs are no obstacle in WAITING_TO_REBOOT, and are waited for only in REBOOTING. */
 #include "core/commands/phase.h"
 
-#include "core/ledger/reboot_history.h"
 #include "core/model/feature_version.h"
+#include "core/rolling/reboot_history.h"
 #include "core/store/draft.h"
 #include "core/store/view.h"
 

@@ -6,8 +6,8 @@
  * reason, the runs are revoked without them. The outcome shows all the runs that were ended, so no old run is dropped
  * here; the next grant or end of a lock does that. */
 #include "core/commands/apply.h"
-#include "core/ledger/halt.h"
 #include "core/ledger/settle.h"
+#include "core/rolling/halt.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
 #include "core/store/retention.h"

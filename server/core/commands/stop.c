@@ -5,11 +5,11 @@
  * it marks the occurrences as stopped, and later acquires for them get ATTEMPTS_EXHAUSTED. The mark is stored with the
  * remembered occurrences, which every acquire consults, and not in the ledger. */
 #include "core/commands/apply.h"
-#include "core/ledger/halt.h"
 #include "core/ledger/joined.h"
 #include "core/ledger/settle.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
+#include "core/rolling/halt.h"
 #include "core/store/draft.h"
 #include "core/store/job.h"
 #include "core/store/retention.h"

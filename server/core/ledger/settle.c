@@ -566,7 +566,7 @@ static bool pause_began_after_due(struct lock_table *table, const struct firing_
 
 /* Whether the firing came due in a pause of its job, and the hosts that heard of the pause have given it up. A host
  * that was cut off may still request it. The reason must then stay, because it tells an agent that starts later not to
- * catch up on the firing. A participant's record is closed instead (skips.h). */
+ * catch up on the firing. A participant's record is closed instead (rolling/skips.h). */
 static bool is_skipped_by_pause(const struct lock_table *table, const struct firing_image *record)
 {
     const struct schedule_image *image = &table->draft.image;

@@ -88,7 +88,7 @@ struct leader_command {
 
 /* How long the acquire of a rolling job's participant has been waiting in the leader's queue. The table may refuse an
  * acquire in order to keep a slot free for participants that should go first. An acquire with WAIT_LONG has waited long
- * enough, and is not refused for that reason. See ledger/stages.h. */
+ * enough, and is not refused for that reason. See rolling/stages.h. */
 enum wait_age { WAIT_NONE, WAIT_BRIEF, WAIT_LONG };
 
 struct acquire_command {

@@ -86,7 +86,7 @@ struct halt_image {
     enum firing_reason reason; /* why the newest run failed */
 };
 
-/* The last stage that a participant with STAGING_REPORTED has reported; all zero: none. See ledger/stages.h. */
+/* The last stage that a participant with STAGING_REPORTED has reported; all zero: none. See rolling/stages.h. */
 struct stage_report {
     uint64_t epoch;
     int64_t until_s; /* the report is valid for rounds planned up to this time; 0: a new report is due */
@@ -125,7 +125,7 @@ struct rolling_image {
     /* When the host's last reboot in a turn of this job began and ended, as the table saw it; zero: there was none.
      * While the host still counts as rebooting, `to_ms` is meaningless. */
     struct wall_span last_reboot;
-    int64_t rebooted_wall_ms; /* when the host last really rebooted (ledger/reboot_history.h); 0: never */
+    int64_t rebooted_wall_ms; /* when the host last really rebooted (rolling/reboot_history.h); 0: never */
     bool has_vanished;        /* the participant left its job only because its agent was gone for too long */
 };
 

@@ -61,7 +61,7 @@
  *
  * Also, an agent that is up controls the stored constraints of the schedules that it lists. They change only by a
  * COMMAND_PUT_TIMETABLE from the agent's host or from an admin, or when the schedule joins a rolling job
- * (ledger/participants.h). */
+ * (rolling/participants.h). */
 #define RULES_VERSION_PARENTS            6u
 /* A notifier's lock has a short maximum TTL, and status evaluates the delivery report in the notifier's state. A
  * schedule with a policy, or of a rolling job, cannot be registered as a notifier's lock. */
@@ -83,7 +83,7 @@
  * - A trigger for the job's remaining hosts waits only for participants without a success in the round that the trigger
  *   continues.
  * - The failure of a drained participant holds up no later round, unless the failure has caused a halt
- *   (ledger/stages.h).
+ *   (rolling/stages.h).
  * - A group keeps no slot free for a participant of another group (commands/acquire_turn.c). */
 #define RULES_VERSION_OWN_ROUND          7u
 /* A participant stores when it joined its job, and a new job with stages waits briefly for its other hosts to join. */
@@ -172,7 +172,7 @@
 #define RULES_VERSION_PAUSED_HOSTS       12u
 /* Once a pause has skipped a firing, the refusal of a late request does not replace the reason `frozen`. */
 #define RULES_VERSION_KEPT_PAUSES        12u
-/* A round does not wait for a stage report of a host that has already had an attempt in it (ledger/stages.c). */
+/* A round does not wait for a stage report of a host that has already had an attempt in it (rolling/stages.c). */
 #define RULES_VERSION_FINAL_REPORTS      12u
 /* As with RULES_VERSION_ENDED_PAUSES, but for a participant: `drained` replaces the reason of a pause that is over. */
 #define RULES_VERSION_DRAINED_TURNS      12u

@@ -167,7 +167,7 @@ struct firing_image {
     /* Only for a miss: a reboot delayed the firing until the next one was due, so the miss is not reported as a
      * problem. Since feature version 7. */
     bool is_excused;
-    bool has_rebooted;  /* an attempt included a reboot (ledger/reboot_history.h); since feature version 7 */
+    bool has_rebooted;  /* an attempt included a reboot (rolling/reboot_history.h); since feature version 7 */
     bool is_unreported; /* the success is only presumed (run_is_unreported); since feature version 8 */
     bool lacks_result;  /* FIRING_SUCCEEDED only stands for `ended` (run_lacks_result); since feature version 11 */
     /* The cluster from before a restore may have run the firing, so it is not granted, and the next tick closes it
@@ -183,7 +183,7 @@ struct firing_image {
      * other reason takes precedence, as when a client asks again with another TTL. Since feature version 12. */
     enum ttl_refusal ttl_refusal;
     /* If a pause or drain blocks the firing: the time at which a tick will close the record, unless the block ends
-     * first (ledger/skips.h); otherwise 0. Set only in an open record of a participant. Since feature version 7. */
+     * first (rolling/skips.h); otherwise 0. Set only in an open record of a participant. Since feature version 7. */
     int64_t skip_s;
     /* The remaining fields describe the run that determined the record's state. If there is none, `holder` is absent
      * and the others are 0. */

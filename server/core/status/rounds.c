@@ -3,9 +3,9 @@
  *
  * In this file, a *note* describes one host's turn. */
 #include "core/ledger/lost_periods.h"
-#include "core/ledger/stages.h"
 #include "core/ledger/view.h"
 #include "core/model/ledger.h"
+#include "core/rolling/stages.h"
 #include "core/status/parts.h"
 #include "core/store/fleet.h"
 #include "core/store/freezes.h"

@@ -226,7 +226,7 @@ void facts_refresh(struct replica *replica, struct replica_wall_time now, struct
 }
 
 /* Returns the `wait_age` for an acquire that doesn't go through the wait queue. WAIT_BRIEF lets the table refuse a
- * participant of a rolling job because another host should go first (core/ledger/stages.h). That does no harm to a
+ * participant of a rolling job because another host should go first (core/rolling/stages.h). That does no harm to a
  * participant that stands by, because it then retries with a wait. */
 static enum wait_age wait_age_of(const struct acquire_command *acquire)
 {

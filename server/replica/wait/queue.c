@@ -237,7 +237,7 @@ static void choose_queue(struct waiters *waiters, struct waiter *waiter, struct 
     note_other_group(waiters, waiter->queue, names.group);
 }
 
-/* A rolling job keeps a slot free for a host that should go first but hasn't asked yet (core/ledger/stages.h). Returns
+/* A rolling job keeps a slot free for a host that should go first but hasn't asked yet (core/rolling/stages.h). Returns
  * the monotonic time at which this waiter stops giving way to such a host: after half of its wait, or after
  * LIMIT_TURN_HOLD_MS if that is sooner. Until then, `waiter_age` is WAIT_BRIEF for a waiter in a round. */
 uint64_t waiter_hold_end_ns(const struct waiter *waiter)

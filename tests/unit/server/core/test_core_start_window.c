@@ -7,8 +7,8 @@
 #include <cmocka.h>
 
 #include "core/ledger/settle.h"
-#include "core/ledger/skips.h"
 #include "core/model/ledger.h"
+#include "core/rolling/skips.h"
 #include "core/store/draft.h"
 #include "status_fixture.h"
 

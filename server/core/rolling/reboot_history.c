@@ -1,4 +1,4 @@
-#include "core/ledger/reboot_history.h"
+#include "core/rolling/reboot_history.h"
 
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"

@@ -1,5 +1,5 @@
 /* Orders the turns of a rolling job's participants, by stage and within a stage (see stages.h). */
-#include "core/ledger/stages.h"
+#include "core/rolling/stages.h"
 
 #include "core/model/feature_version.h"
 #include "core/store/freezes.h"

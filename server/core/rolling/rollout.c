@@ -1,5 +1,5 @@
 /* Makes the hosts of a new rolling job with stages wait up to ROLLOUT_MS for the others to join (see rollout.h). */
-#include "core/ledger/rollout.h"
+#include "core/rolling/rollout.h"
 
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"

@@ -11,8 +11,8 @@
  * that would wait longer or get the job later.
  *
  * All functions work on the table's draft. */
-#ifndef BATON_CORE_LEDGER_SKIPS_H
-#define BATON_CORE_LEDGER_SKIPS_H
+#ifndef BATON_CORE_ROLLING_SKIPS_H
+#define BATON_CORE_ROLLING_SKIPS_H
 
 #include "core/store/table.h"
 

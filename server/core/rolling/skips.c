@@ -1,5 +1,5 @@
 /* Closes the turns that are lost to a pause or drain (see skips.h). */
-#include "core/ledger/skips.h"
+#include "core/rolling/skips.h"
 
 #include "core/ledger/settle.h"
 #include "core/model/feature_version.h"

@@ -1,10 +1,10 @@
 /* Begins and ends halts, and begins the turn pause after a run (see halt.h). */
-#include "core/ledger/halt.h"
+#include "core/rolling/halt.h"
 
 #include <stdio.h>
 
-#include "core/ledger/reboot_history.h"
 #include "core/ledger/settle.h"
+#include "core/rolling/reboot_history.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
 #include "core/store/job.h"

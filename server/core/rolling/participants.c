@@ -1,5 +1,5 @@
 /* Stores a schedule's constraints, and lets schedules join and leave rolling jobs (see participants.h). */
-#include "core/ledger/participants.h"
+#include "core/rolling/participants.h"
 
 #include "core/ledger/declare.h"
 #include "core/ledger/declarers.h"

@@ -10,8 +10,8 @@
  * halt in the host's other schedule, that EVENT_HALT comes last.
  *
  * All functions except `halt_share_success` change the table's draft, and the caller must store it. */
-#ifndef BATON_CORE_LEDGER_HALT_H
-#define BATON_CORE_LEDGER_HALT_H
+#ifndef BATON_CORE_ROLLING_HALT_H
+#define BATON_CORE_ROLLING_HALT_H
 
 #include "core/store/table.h"
 

@@ -7,8 +7,8 @@
  * holder got permission to reboot and was never heard from again.
  *
  * To *verify* is to run the job's health check. */
-#ifndef BATON_CORE_LEDGER_REBOOT_HISTORY_H
-#define BATON_CORE_LEDGER_REBOOT_HISTORY_H
+#ifndef BATON_CORE_ROLLING_REBOOT_HISTORY_H
+#define BATON_CORE_ROLLING_REBOOT_HISTORY_H
 
 #include "core/store/table.h"
 

@@ -26,8 +26,8 @@
  * queues. So a participant that does not ask delays the others by at most LIMIT_TURN_HOLD_MS.
  *
  * All functions work on the participant in the table's draft. */
-#ifndef BATON_CORE_LEDGER_STAGES_H
-#define BATON_CORE_LEDGER_STAGES_H
+#ifndef BATON_CORE_ROLLING_STAGES_H
+#define BATON_CORE_ROLLING_STAGES_H
 
 #include "core/store/pools.h"
 

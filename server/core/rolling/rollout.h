@@ -8,10 +8,10 @@
  * agent requests them by itself.
  *
  * Both functions work on the participant in the table's draft. */
-#ifndef BATON_CORE_LEDGER_ROLLOUT_H
-#define BATON_CORE_LEDGER_ROLLOUT_H
+#ifndef BATON_CORE_ROLLING_ROLLOUT_H
+#define BATON_CORE_ROLLING_ROLLOUT_H
 
-#include "core/ledger/stages.h"
+#include "core/rolling/stages.h"
 
 #define ROLLOUT_MS 10000
 

@@ -8,8 +8,8 @@
  * From feature version 6 on, while an agent that is up lists a schedule, only a PUT_TIMETABLE from such an agent's host
  * or without a holder changes the schedule's constraints. The constraints of an acquire then apply only to that
  * acquire, unless they make the schedule join a job. */
-#ifndef BATON_CORE_LEDGER_PARTICIPANTS_H
-#define BATON_CORE_LEDGER_PARTICIPANTS_H
+#ifndef BATON_CORE_ROLLING_PARTICIPANTS_H
+#define BATON_CORE_ROLLING_PARTICIPANTS_H
 
 #include "core/store/table.h"
 
