@@ -35,11 +35,11 @@ baton_room(core
         ledger/cursor.c
         ledger/declare.c
         ledger/declarers.c
+        ledger/former_declarers.c
         ledger/joined.c
         ledger/last_request.c
         ledger/local_time.c
         ledger/lost_periods.c
-        ledger/migration.c
         ledger/outdated.c
         ledger/sides.c
         ledger/parents.c

@@ -4,8 +4,8 @@
 #include "base/min_max.h"
 #include "core/ledger/cursor.h"
 #include "core/ledger/declarers.h"
+#include "core/ledger/former_declarers.h"
 #include "core/ledger/local_time.h"
-#include "core/ledger/migration.h"
 #include "core/ledger/outdated.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/sides.h"
@@ -180,7 +180,7 @@ bool timetable_would_change(struct lock_table *table, const struct put_timetable
     const struct declared judged = timetable_judge(table, command, wall_ms);
     const struct declarer_image declarer = declarer_of_command(table, command, judged, wall_ms);
     return judged.status == DECLARATION_DECLARED || declarers_would_record(table, &declarer) ||
-           migration_is_due(table, &declarer) || sides_would_record(table, command, wall_ms);
+           former_declarers_are_due(table, &declarer) || sides_would_record(table, command, wall_ms);
 }
 
 /* Drops the open planned firings that no host has requested and that came due less than FIRING_CHANGE_MS ago. The
@@ -335,9 +335,9 @@ struct declared timetable_declare(struct lock_table *table, bool no_growth, cons
         (void)table_open_draft(table, command->schedule_id);
         return (struct declared){.status = DECLARATION_CAPACITY};
     }
-    bool is_first_agent = migration_is_due(table, &declarer);
+    bool is_first_agent = former_declarers_are_due(table, &declarer);
     if (is_first_agent) {
-        migration_begin(&table->draft);
+        former_declarers_mark(&table->draft);
     }
     const struct declarer_image *listed = declarers_find(&image->timetable, command->holder);
     uint64_t listed_hash = listed != nullptr ? listed->hash : declarer.hash;

@@ -7,7 +7,7 @@
  * - *superseded* if it is not an agent, and another host has changed the definition since it last declared.
  * - a *conflict* if it is active, is not superseded, and has declared another definition or other constraints than the
  *   stored ones.
- * - *former* if it is not an agent, and has not declared since the first agent did (migration.h).
+ * - *former* if it is not an agent, and has not declared since the first agent did (former_declarers.h).
  * - *unlisted* if the list of declarers was full, so that only a hash of its name is stored.
  *
  * Before feature version 5, no declarer is an agent, superseded or unlisted.

@@ -1,6 +1,6 @@
 #include "core/ledger/soundness.h"
 
-#include "core/ledger/migration.h"
+#include "core/ledger/former_declarers.h"
 #include "core/model/ledger.h"
 #include "core/store/table.h"
 
@@ -109,7 +109,7 @@ static bool timetable_is_sound(const struct timetable_image *timetable, const st
     return timetable_field_out_of_range(&timetable->definition) == nullptr && timetable->next_s >= 0 &&
            timetable->next_s <= FIRING_NEVER_S && is_instant(timetable->last_closed_s) &&
            is_instant(timetable->idle_since_s) && change_is_sound(timetable, numbers) &&
-           unplanned_is_sound(timetable) && declarers_are_sound(timetable) && migration_is_sound(timetable) &&
+           unplanned_is_sound(timetable) && declarers_are_sound(timetable) && former_declarers_are_sound(timetable) &&
            presence_is_sound(timetable) && is_instant(timetable->changed_firing_s) && sides_are_sound(timetable) &&
            note_is_sound(&timetable->note, numbers) && cause_is_sound(&timetable->note) &&
            refused_holder_is_sound(timetable->ttl_refused_holder);

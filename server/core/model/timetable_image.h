@@ -18,7 +18,7 @@ struct declarer_image {
     /* Since feature version 5. */
     bool is_agent;             /* when the host last declared, one of its agents was up and listed the schedule */
     bool is_superseded;        /* another host has changed the definition since this host last declared */
-    bool is_former;            /* see ledger/migration.h; since feature version 11 */
+    bool is_former;            /* see ledger/former_declarers.h; since feature version 11 */
     uint32_t constraints_hash; /* constraints_hash of the constraints that this host last sent */
     /* Since feature version 11 (ledger/outdated.h). */
     bool is_outdated; /* while outdated, the host has requested a firing that the times in force don't have */

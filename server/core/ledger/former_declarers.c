@@ -1,8 +1,8 @@
-#include "core/ledger/migration.h"
+#include "core/ledger/former_declarers.h"
 
 #include "core/model/feature_version.h"
 
-bool migration_is_due(const struct lock_table *table, const struct declarer_image *declarer)
+bool former_declarers_are_due(const struct lock_table *table, const struct declarer_image *declarer)
 {
     return table->numbers.rules_version >= RULES_VERSION_FORMER_DECLARERS && declarer->is_agent &&
            !table->draft.image.timetable.has_had_agent;
@@ -25,7 +25,7 @@ static bool is_declared_by_scripts(const struct timetable_image *timetable)
     return has_script;
 }
 
-void migration_begin(struct schedule_draft *draft)
+void former_declarers_mark(struct schedule_draft *draft)
 {
     struct timetable_image *timetable = &draft->image.timetable;
     timetable->has_had_agent = true;
@@ -38,7 +38,7 @@ void migration_begin(struct schedule_draft *draft)
     timetable->unlisted = (struct slice){0};
 }
 
-bool migration_is_sound(const struct timetable_image *timetable)
+bool former_declarers_are_sound(const struct timetable_image *timetable)
 {
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         if (timetable->declarers[i].is_former && (timetable->declarers[i].is_agent || !timetable->has_had_agent)) {
