@@ -125,7 +125,7 @@ if(CMAKE_BUILD_TYPE MATCHES "Rel")
     add_link_options(-Wl,-z,relro,-z,now)
 endif()
 
-# On 32-bit targets off_t has 64 bits, and so has time_t, except in the files that baton_room() picks out.
+# On 32-bit targets off_t has 64 bits, and so has time_t, except in the files that baton_module() picks out.
 if(CMAKE_SIZEOF_VOID_P EQUAL 4)
     add_compile_definitions(_FILE_OFFSET_BITS=64)
     add_compile_options(-Wno-psabi) # without SSE, GCC warns about the vector arguments of static functions
@@ -174,19 +174,19 @@ function(keep_system_time_t)
     endforeach()
 endfunction()
 
-# baton_room(NAME SOURCES … LINK …): one room of the server as a static library.
-function(baton_room name)
-    cmake_parse_arguments(ROOM "" "" "SOURCES;LINK" ${ARGN})
+# baton_module(NAME SOURCES … LINK …): one module of the server as a static library.
+function(baton_module name)
+    cmake_parse_arguments(MODULE "" "" "SOURCES;LINK" ${ARGN})
     file(GLOB_RECURSE planted RELATIVE ${PLANTED_DIR}/server/${name} ${PLANTED_DIR}/server/${name}/*.c)
     foreach(source IN LISTS planted)
-        list(REMOVE_ITEM ROOM_SOURCES ${source})
-        list(APPEND ROOM_SOURCES ${PLANTED_DIR}/server/${name}/${source})
+        list(REMOVE_ITEM MODULE_SOURCES ${source})
+        list(APPEND MODULE_SOURCES ${PLANTED_DIR}/server/${name}/${source})
     endforeach()
-    add_library(baton_${name} STATIC ${ROOM_SOURCES})
+    add_library(baton_${name} STATIC ${MODULE_SOURCES})
     target_include_directories(baton_${name} PUBLIC ${PROJECT_SOURCE_DIR}/server)
-    target_link_libraries(baton_${name} PUBLIC ${ROOM_LINK})
+    target_link_libraries(baton_${name} PUBLIC ${MODULE_LINK})
     if(SYSTEM_TIME_T_BYTES EQUAL 4)
-        keep_system_time_t(${ROOM_SOURCES})
+        keep_system_time_t(${MODULE_SOURCES})
     endif()
 endfunction()
 
@@ -195,8 +195,8 @@ if(BATON_CLIENT_ONLY)
     return()
 endif()
 
-foreach(room base core codec cron storage peer replica problems http api web sys auth config events metrics service tools batond)
-    add_subdirectory(server/${room})
+foreach(module base core codec cron storage peer replica problems http api web sys auth config events metrics service tools batond)
+    add_subdirectory(server/${module})
 endforeach()
 
 add_subdirectory(client)

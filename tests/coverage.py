@@ -2,7 +2,7 @@
 """What a build for coverage (cmake --preset coverage) has run, from gcov's counts.
 
     tests/coverage.py BUILD clear                  forgets what has run
-    tests/coverage.py BUILD lines                  lines by room; fails below the floors of FLOORS
+    tests/coverage.py BUILD lines                  lines by module; fails below the floors of FLOORS
     tests/coverage.py BUILD branches FILE…         reports the branches of these files that were never taken
 
 A FILE may be a folder. The branch on which a CHECK aborts isn't counted, since what takes it is a bug.
@@ -50,21 +50,21 @@ def measured(build, paths):
     return files
 
 
-def lines_by_room(build):
-    # A room that wasn't built has run nothing, too.
+def lines_by_module(build):
+    # A module that wasn't built has run nothing, too.
     files = [*TOP.glob("server/*/CMakeLists.txt"), *TOP.glob("client/*/**/CMakeLists.txt")]
-    rooms = {file.parent.relative_to(TOP).as_posix(): [0, 0] for file in files if any(file.parent.glob("*.c"))}
+    modules = {file.parent.relative_to(TOP).as_posix(): [0, 0] for file in files if any(file.parent.glob("*.c"))}
     for name, lines in measured(build, ["server", "client"]).items():
-        room = rooms[max((room for room in rooms if name.startswith(f"{room}/")), key=len)]
-        room[0] += sum(ran > 0 for ran, _ in lines.values())
-        room[1] += len(lines)
+        module = modules[max((module for module in modules if name.startswith(f"{module}/")), key=len)]
+        module[0] += sum(ran > 0 for ran, _ in lines.values())
+        module[1] += len(lines)
     low = 0
-    for room, (ran, lines) in sorted(rooms.items()):
+    for module, (ran, lines) in sorted(modules.items()):
         percent = 100 * ran / max(lines, 1)
-        floor = FLOORS.get(room, FLOOR)
+        floor = FLOORS.get(module, FLOOR)
         low += percent < floor
         verdict = f"  TOO FEW, at least {floor} %" if percent < floor else ""
-        print(f"{room:22} {ran:6} of {lines:6} lines  {percent:5.1f} %{verdict}")
+        print(f"{module:22} {ran:6} of {lines:6} lines  {percent:5.1f} %{verdict}")
     return low
 
 
@@ -94,7 +94,7 @@ def main(arguments):
             notes.with_suffix(".gcda").chmod(0o666)
         return 0
     if arguments[1:] == ["lines"]:
-        return 1 if lines_by_room(build) else 0
+        return 1 if lines_by_module(build) else 0
     if arguments[1] != "branches" or len(arguments) < 3:
         sys.exit(__doc__)
     report_branches(build, arguments[2:])

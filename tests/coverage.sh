@@ -4,7 +4,7 @@
 #
 #   tests/coverage.sh
 #
-# Fails when a room is below its floor (tests/coverage.py), or when a test fails. Reports the branches of server/core that
+# Fails when a module is below its floor (tests/coverage.py), or when a test fails. Reports the branches of server/core that
 # were never taken.
 set -eu
 cd "$(dirname "$0")/.."

@@ -1,4 +1,4 @@
-baton_room(api
+baton_module(api
     SOURCES
         access.c
         acquisitions.c

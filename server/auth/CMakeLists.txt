@@ -1,4 +1,4 @@
-baton_room(auth
+baton_module(auth
     SOURCES
         csrf.c
         rate_limit.c

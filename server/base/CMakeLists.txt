@@ -1,4 +1,4 @@
-baton_room(base
+baton_module(base
     SOURCES
         check.c
         checksum.c

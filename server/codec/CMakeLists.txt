@@ -15,7 +15,7 @@ add_custom_command(
     COMMENT "Compiling the .proto files"
     VERBATIM)
 
-baton_room(codec
+baton_module(codec
     SOURCES backup.c command_layouts.c copy.c entry.c field_rules.c frame.c frame_health.c frame_operations.c frame_raft.c
             layout_decode.c layout_encode.c outcome_layouts.c outcome_rules.c part_layouts.c snapshot_decoder.c
             snapshot_encoder.c snapshot_layouts.c wire.c ${WIRE_SOURCES} ${WIRE_HEADERS}

@@ -1,4 +1,4 @@
-baton_room(config
+baton_module(config
     SOURCES
         cluster_spec.c
         endpoints.c

@@ -1,4 +1,4 @@
-baton_room(core
+baton_module(core
     SOURCES
         actions.c
         capacity.c

@@ -1,4 +1,4 @@
-baton_room(events
+baton_module(events
     SOURCES
         batch.c
         fanout.c

@@ -1,4 +1,4 @@
-baton_room(metrics
+baton_module(metrics
     SOURCES
         fleet_metrics.c
         fleetlock_stats.c

@@ -1,4 +1,4 @@
-baton_room(problems
+baton_module(problems
     SOURCES
         advice.c
         cluster.c

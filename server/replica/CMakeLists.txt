@@ -1,4 +1,4 @@
-baton_room(replica
+baton_module(replica
     SOURCES
         cluster/bootstrap.c
         cluster/campaign.c

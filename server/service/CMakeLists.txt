@@ -1,4 +1,4 @@
-baton_room(service
+baton_module(service
     SOURCES
         acquire_batch.c
         agents.c

@@ -1,4 +1,4 @@
-baton_room(storage
+baton_module(storage
     SOURCES
         disk_uv.c
         dual_copy.c

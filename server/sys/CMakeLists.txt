@@ -1,4 +1,4 @@
-baton_room(sys
+baton_module(sys
     SOURCES
         log_writer.c
         loop_uv.c

@@ -1,4 +1,4 @@
-baton_room(tools
+baton_module(tools
     SOURCES
         common.c
         healthcheck_curl.c

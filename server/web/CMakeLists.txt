@@ -1,4 +1,4 @@
-baton_room(web SOURCES web.c LINK baton_base)
+baton_module(web SOURCES web.c LINK baton_base)
 
 # The page at /docs is made of the contract, by Python as Debian has it, with python3-yaml.
 file(GLOB PAGE_SOURCES CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/openapi/*.py)

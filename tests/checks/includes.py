@@ -3,7 +3,7 @@
 
 The direction of includes between modules is checked by modules.py.
 
-Looks at the includes that a file writes itself: what a header of an allowed room brings along is that room's business.
+Looks at the includes that a file writes itself: what a header of an allowed module brings along is that module's business.
 Begins with a test of itself, so that a rule that lets everything pass is noticed.
 """
 
@@ -12,8 +12,8 @@ import re
 import sys
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
-ROOMS = {folder.name for folder in (TOP / "server").iterdir() if folder.is_dir()}
-CLIENT_ROOMS = {folder.name for folder in (TOP / "client").iterdir() if folder.is_dir()}
+MODULES = {folder.name for folder in (TOP / "server").iterdir() if folder.is_dir()}
+CLIENT_MODULES = {folder.name for folder in (TOP / "client").iterdir() if folder.is_dir()}
 
 # Headers of the client that the server uses, and where: each exists once for the whole project.
 SHARED = {
@@ -27,7 +27,7 @@ SHARED = {
     "shared/time/duration.h": r"server/api/",
 }
 
-# Each foreign library has one room: a pattern of its headers, and the paths below server/ (or client/) that may have it.
+# Each foreign library has one module: a pattern of its headers, and the paths below server/ (or client/) that may have it.
 FOREIGN = [
     (r"xxhash\.h", r"server/base/|client/shared/backup/"),
     (r"sys/queue\.h", r"server/"),  # a container: a header without a library, and without effects
@@ -56,7 +56,7 @@ LIBC = set(
 )
 LIBC_FOLDERS = ("arpa/", "linux/", "net/", "netinet/", "sys/")
 
-# What these rooms may not have though it is the C library's: they know no clock, file, socket or thread.
+# What these modules may not have though it is the C library's: they know no clock, file, socket or thread.
 PURE = {"core", "codec", "api", "web"}
 IMPURE = re.compile(
     r"(dirent|fcntl|netdb|poll|pthread|sched|signal|spawn|syslog|termios|time|unistd)\.h|(arpa|linux|net|netinet|sys)/.*"
@@ -85,7 +85,7 @@ def is_libc(header):
 
 def client_complaint(path, quote, header):
     """The same as `complain`, for what isn't a foreign library's header."""
-    room = path.split("/")[1]
+    module = path.split("/")[1]
     target = header.split("/")[0]
     if quote == '"' and (TOP / "server" / header).exists():
         return "the client shares nothing with the server"
@@ -96,9 +96,9 @@ def client_complaint(path, quote, header):
         return "" if header == "baton.h" or header.endswith(".hpp") else "an installed header may not include a private one"
     if header == "baton.h":
         return "job knows nothing of locks" if path.startswith("client/run/job/") else ""
-    if target in CLIENT_ROOMS and "/" in header:
-        return "" if room in CLIENT_ROOMS else "an installed header may not include a private one"
-    return f'write "{header}" as "room/file.h"'
+    if target in CLIENT_MODULES and "/" in header:
+        return "" if module in CLIENT_MODULES else "an installed header may not include a private one"
+    return f'write "{header}" as "module/file.h"'
 
 
 def complain(path, quote, header):
@@ -114,11 +114,11 @@ def complain(path, quote, header):
     if path.startswith("client/"):
         return client_complaint(path, quote, header)
     target = header.split("/")[0]
-    if target in ROOMS and quote == '"':
+    if target in MODULES and quote == '"':
         is_clients = (TOP / "client" / header).exists()  # both sides have a folder named base
         return f"{header} is the client's" if is_clients and path.startswith("server/") else ""
     if quote == '"':
-        return "" if path.startswith("tests/") else f'write "{header}" as "room/file.h"'
+        return "" if path.startswith("tests/") else f'write "{header}" as "module/file.h"'
     if path.startswith("tests/"):
         return ""
     if not is_libc(header):

@@ -1,6 +1,6 @@
 baton_skip_coverage()
 
-# The world knows no room but base (and the seams' headers), so that its own tests link alone.
+# The world knows no module but base (and the seams' headers), so that its own tests link alone.
 add_library(sim_world STATIC world.c sim_loop.c media.c sim_disk.c stream.c sim_network.c)
 target_include_directories(sim_world INTERFACE ..)
 target_link_libraries(sim_world PUBLIC baton_base)
