@@ -25,6 +25,7 @@ install(FILES baton-agent.sysusers DESTINATION lib/sysusers.d RENAME baton-agent
 install(FILES baton-notify.service DESTINATION lib/systemd/system COMPONENT baton EXCLUDE_FROM_ALL)
 install(FILES baton-notify.sysusers DESTINATION lib/sysusers.d RENAME baton-notify.conf COMPONENT baton EXCLUDE_FROM_ALL)
 install(PROGRAMS ../backup.sh DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/batond/examples COMPONENT batond EXCLUDE_FROM_ALL)
+install(FILES ../prometheus/alerts.yaml DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/batond/examples COMPONENT batond EXCLUDE_FROM_ALL)
 install(FILES agent.yaml allow-setuid.conf as-root.conf crontab.conf notify.env DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/baton/examples COMPONENT baton EXCLUDE_FROM_ALL)
 
 install(PROGRAMS ${PROJECT_SOURCE_DIR}/openapi/examples/guard.sh DESTINATION bin COMPONENT baton)

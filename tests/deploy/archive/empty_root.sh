@@ -37,6 +37,7 @@ installs_from_a_copy() {
 is_installed_whole() {
     diff -r -x installed.json "$empty$prefix/lib" "$empty/trial/usr/local/lib" &&
         diff -r "$empty$prefix/share" "$empty/trial/usr/local/share" &&
+        grep -q 'alert: BatonNoLeader' "$empty/trial/usr/local/share/doc/batond/examples/alerts.yaml" &&
         ! zgrep -E '/usr/(s?bin|lib|share/doc)/baton' "$empty$prefix"/lib/systemd/system/* "$empty$prefix"/share/doc/*/examples/* \
             "$empty$prefix"/share/man/*/*
 }
