@@ -12,6 +12,7 @@ import time
 import harness
 import marks
 from harness import check, equal, free_port, unique
+from receivers import Webhook
 from test_setup import Host, Issuer
 
 
@@ -68,6 +69,38 @@ def test_init_warns_if_nobody_will_be_notified() -> None:
     equal(run("--webhook-file", str(webhook)), (out, ""), "with a webhook")
 
 
+def test_the_heartbeat_reaches_the_notifier_and_outlasts_other_changes() -> None:
+    def with_url(directory: pathlib.Path, switch: Webhook) -> set[str]:
+        return {name for name, text in contents(directory).items() if switch.secret in text}
+
+    def pings_of_a_test(switch: Webhook) -> int:
+        before = switch.pings
+        node.run(harness.BATON, "service", "notify", "--root", node.root, "--test")
+        return switch.pings - before
+
+    with Webhook() as first, Webhook() as second, Host() as node:
+        ca = init(entry("n1"), "--notify-command", "cat", "--heartbeat-file", first.url_file)
+        equal(with_url(ca, first), {"n1.bundle", "state.json"}, "files with the URL")
+        node.start_node(ca / "n1.bundle")
+        equal((node.etc / "heartbeat").stat().st_mode & 0o077, 0, "the access of others")
+        equal(pings_of_a_test(first), 1, "requests after the setup")
+        baton("bundle", "set-receiver", ca, "--notify-command", "tac")
+        node.node(ca / "n1.bundle")
+        equal(pings_of_a_test(first), 1, "requests with another receiver")
+        baton("bundle", "set-receiver", ca, "--heartbeat-file", second.url_file)
+        node.node(ca / "n1.bundle")
+        equal(pings_of_a_test(second), 1, "requests to a new URL")
+        check("tac" in (node.etc / "notify.env").read_text(), "a new URL keeps the receiver")
+        node.client(ca / "hosts.bundle", "--notify-command", "cat")
+        equal(pings_of_a_test(second), 1, "requests after the setup of a job host with its own receiver")
+        rebuilt = pathlib.Path(harness.ROOT, unique("cluster"))
+        baton("bundle", "replace-ca", rebuilt, "--from", node.etc)
+        equal(with_url(rebuilt, second), {"n1.bundle", "state.json"}, "rebuilt files with the URL")
+        baton("bundle", "set-receiver", ca, "--heartbeat-file", "/dev/null")
+        node.node(ca / "n1.bundle")
+        equal(pings_of_a_test(second), 0, "requests after the removal")
+
+
 def test_bad_arguments_leave_nothing() -> None:
     ca = pathlib.Path(harness.ROOT, unique("cluster"))
     cases = {
@@ -76,6 +109,8 @@ def test_bad_arguments_leave_nothing() -> None:
         "same address": ["n1=a n2=A:7421"],
         "must be": ["../n1=a", "n1=a --san a,b"],
         "URL is a secret": ["n1=a --webhook-file https://hooks.example/1"],
+        "name to --heartbeat-file": ["n1=a --notify-command cat --heartbeat-file https://hooks.example/1"],
+        "needs a receiver": ["n1=a --heartbeat-file /dev/null"],
         "--days": ["n1=a --days 0"],
     }
     for message, lines in cases.items():

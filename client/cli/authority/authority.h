@@ -16,7 +16,7 @@ struct authority_request {
     const char *directory;
     const char *const *words; /* the arguments after the directory */
     int word_count;
-    const char *webhook_file, *notify_command, *holder, *prefixes;
+    const char *webhook_file, *notify_command, *heartbeat_file, *holder, *prefixes;
     const char *sans[AUTHORITY_SANS];
     uint64_t days; /* lifetime of node certificates; `OPTION_ABSENT` keeps the previous setting */
     uint64_t grace_ms;

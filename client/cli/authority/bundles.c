@@ -8,13 +8,42 @@
 #include "cli/authority/authority_private.h"
 #include "lib/secret.h"
 
+static bool url_read(struct authority *authority, const char *purpose, const char *file, char *url)
+{
+    if (!bundle_read_url(purpose, file, url)) {
+        authority->failure_code = EXIT_USAGE;
+        return false;
+    }
+    return true;
+}
+
+/* The heartbeat's URL is kept apart from the receiver, so that a new receiver doesn't turn off the dead man's switch. */
+static bool heartbeat_set(struct authority *authority, const char *file)
+{
+    char url[SECRET_BYTES_MAX + 1] = "";
+    bool is_off = strcmp(file, "/dev/null") == 0;
+    if (!is_off && !url_read(authority, "heartbeat", file, url)) {
+        return false;
+    }
+    state_set(authority->state, "heartbeat", is_off ? nullptr : json_string(url));
+    return true;
+}
+
 bool authority_set_receiver(struct authority *authority)
 {
     const char *file = authority->request->webhook_file;
     const char *command = authority->request->notify_command;
+    const char *heartbeat_file = authority->request->heartbeat_file;
+    if (heartbeat_file != nullptr && !heartbeat_set(authority, heartbeat_file)) {
+        return false;
+    }
+    if (heartbeat_file != nullptr && file == nullptr && command == nullptr) {
+        return json_object_size(json_object_get(authority->state, "receiver")) > 0 ||
+               authority_fail(authority, EXIT_USAGE,
+                              "--heartbeat-file needs a receiver: also give --webhook-file or --notify-command");
+    }
     char url[SECRET_BYTES_MAX + 1] = "";
-    if (file != nullptr && !bundle_read_webhook(file, url)) {
-        authority->failure_code = EXIT_USAGE;
+    if (file != nullptr && !url_read(authority, "webhook", file, url)) {
         return false;
     }
     json_t *receiver = authority_keep(
@@ -112,7 +141,7 @@ static bool node_write(struct authority *authority, const char *name, const json
     json_t *bundle = bundle_create(authority, "node", name);
     bool joins = json_is_true(json_object_get(node, "joins")) || authority_is_grown_founder(authority, node);
     fields_copy(bundle, node, (const char *[]){"valid_from_s", "expires_s", "certificate", "key", nullptr});
-    fields_copy(bundle, authority->state, (const char *[]){"cluster_key", nullptr});
+    fields_copy(bundle, authority->state, (const char *[]){"cluster_key", "heartbeat", nullptr});
     fields_copy(bundle, json_object_get(authority->state, "receiver"),
                 (const char *[]){"webhook", "notify_command", nullptr});
     state_set(bundle, "cluster",

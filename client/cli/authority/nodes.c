@@ -167,7 +167,10 @@ bool authority_init(struct authority *authority)
     }
     state_set(authority->state, "founders", json_string(founders));
     bool has_receiver = request->webhook_file != nullptr || request->notify_command != nullptr;
-    if (!authority_set_certificate_options(authority) || (has_receiver && !authority_set_receiver(authority))) {
+    if (!authority_set_certificate_options(authority)) {
+        return false;
+    }
+    if ((has_receiver || request->heartbeat_file != nullptr) && !authority_set_receiver(authority)) {
         return false;
     }
     if (state_text(before, "ca") != nullptr) {
@@ -274,7 +277,7 @@ bool authority_move_node(struct authority *authority)
         "as root:\n"
         "  to retire the machine: baton setup --uninstall (or remove the packages), and delete /etc/baton\n"
         "  to keep it as a job host: systemctl disable --now baton-notify; cd /etc/baton && "
-        "rm -f node.env node.key node.pem cluster-key tokens notify.env webhook";
+        "rm -f node.env node.key node.pem cluster-key tokens notify.env webhook heartbeat";
     return authority_certify(authority, node);
 }
 

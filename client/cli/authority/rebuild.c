@@ -116,7 +116,8 @@ static bool sans_restore(struct authority *authority)
 
 bool authority_rebuild(struct authority *authority)
 {
-    static const char *const kept[] = {"first_ca", "ca_serial", "serial", "cluster_key", "founders", "receiver"};
+    static const char *const kept[] = {"first_ca", "ca_serial", "serial",   "cluster_key",
+                                       "founders", "receiver",  "heartbeat"};
     const json_t *origin = authority->request->origin;
     authority_create_secrets(authority);
     for (size_t i = 0; i < _Countof(kept); i++) {

@@ -54,6 +54,10 @@ static int verb_run(const struct verb *verb, int argc, char **argv)
         options[count++] =
             (struct option_entry){"notify-command", 0, "CMD", "the nodes pass notifications to this shell command",
                                   .text = &request.notify_command};
+        options[count++] = (struct option_entry){"heartbeat-file", 0, "FILE",
+                                                 "the nodes request the URL in FILE each minute while they\ncan notify "
+                                                 "(default: as before; /dev/null for none)",
+                                                 .text = &request.heartbeat_file};
     }
     if (verb->options & WITH_CERTIFICATE) {
         options[count++] = (struct option_entry){
@@ -243,12 +247,13 @@ static int bundle_revoke(int argc, char **argv)
 
 static int bundle_set_receiver(int argc, char **argv)
 {
-    static const struct verb verb = {"bundle set-receiver",
-                                     "DIR",
-                                     "Replaces the receiver of notifications in the nodes' bundles.",
-                                     "baton bundle set-receiver cluster --webhook-file slack.url",
-                                     authority_set_receiver,
-                                     WITH_RECEIVER};
+    static const struct verb verb = {
+        "bundle set-receiver",
+        "DIR",
+        "Replaces the receiver of notifications, or the heartbeat's URL, in the nodes' bundles.",
+        "baton bundle set-receiver cluster --webhook-file slack.url",
+        authority_set_receiver,
+        WITH_RECEIVER};
     return verb_run(&verb, argc, argv);
 }
 

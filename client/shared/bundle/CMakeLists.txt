@@ -1,4 +1,4 @@
-add_library(baton_bundle STATIC bundle.c crypto.c webhook.c)
+add_library(baton_bundle STATIC bundle.c crypto.c url.c)
 target_link_libraries(baton_bundle PUBLIC baton_system baton_lib PkgConfig::JANSSON PkgConfig::CRYPTO)
 if(CRYPTO_MODULE_NAME STREQUAL libcrypto)
     target_sources(baton_bundle PRIVATE openssl_tls.c)

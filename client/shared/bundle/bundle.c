@@ -57,8 +57,8 @@ static bool bundle_parse(struct bundle *bundle)
                     "serial", &bundle->serial, "expires_s", &bundle->expires_s, "ca", &bundle->ca, "nodes", &nodes,
                     "token", &bundle->token, "holder", &bundle->holder, "join_token", &bundle->join_token, "webhook",
                     &bundle->webhook, "notify_command", &bundle->notify_command) != 0 ||
-        json_unpack(bundle->json, "{s?s s?I s?s}", "first_ca", &bundle->first_ca, "ca_serial", &bundle->ca_serial,
-                    "moved", &bundle->moved) != 0 ||
+        json_unpack(bundle->json, "{s?s s?I s?s s?s}", "first_ca", &bundle->first_ca, "ca_serial", &bundle->ca_serial,
+                    "moved", &bundle->moved, "heartbeat", &bundle->heartbeat) != 0 ||
         json_array_size(nodes) == 0 || json_array_size(nodes) > BUNDLE_NODES) {
         return false;
     }

@@ -47,7 +47,8 @@ struct bundle {
     /* Each may be NULL. `holder` is the only name under which `token` may hold locks, `join_token` lets a new node join
      * the cluster, and the other two say where `baton notify` sends its messages. */
     const char *holder, *join_token, *webhook, *notify_command;
-    json_t *json; /* owns all the strings above */
+    const char *heartbeat; /* the URL of a dead man's switch for `baton notify`; may be NULL */
+    json_t *json;          /* owns all the strings above */
 };
 
 /* Reads and validates the bundle at `path`. Prints the reason and returns false if the file is unreadable, damaged, in
@@ -57,9 +58,9 @@ void bundle_close(struct bundle *bundle);
 /* Returns the node called `name`, or NULL if the bundle lists none. A node's own bundle always lists that node. */
 const struct bundle_node *bundle_find_node(const struct bundle *bundle, const char *name);
 
-/* Reads a webhook's URL from `file`, the argument of --webhook-file, into `url`, which must have room for
- * SECRET_BYTES_MAX + 1 bytes. On failure, prints the reason and returns false. */
-bool bundle_read_webhook(const char *file, char *url);
+/* Reads a secret URL from `file` into `url`, which must have room for SECRET_BYTES_MAX + 1 bytes. `purpose` names the
+ * option that gave the file, as in "webhook" for --webhook-file. On failure, prints the reason and returns false. */
+bool bundle_read_url(const char *purpose, const char *file, char *url);
 
 /* Sets the field `checksum` of the object `json`, and returns the object as text, which the caller frees. */
 char *bundle_render(json_t *json);

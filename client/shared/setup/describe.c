@@ -78,14 +78,15 @@ static json_t *node_describe(struct setup *setup)
     json_t *node =
         cluster == nullptr || endpoints == nullptr || strstr(endpoints, "https://") == nullptr
             ? nullptr
-            : json_pack("{ss sO* sO ss ss ss* ss* ss ss so* so}", "first_ca", field_get(record, "cluster"), "ca_serial",
-                        json_object_get(record, "ca_serial"), "serial", json_object_get(record, "serial"),
+            : json_pack("{ss sO* sO ss ss ss* ss* ss ss so* ss* so}", "first_ca", field_get(record, "cluster"),
+                        "ca_serial", json_object_get(record, "ca_serial"), "serial", json_object_get(record, "serial"),
                         "cluster_key", texts[CLUSTER_KEY], "certificate", texts[CERTIFICATE], "moved", moved,
                         "founders", field_get(settings, "BATON_JOIN") == nullptr ? cluster : nullptr, "endpoints",
                         endpoints, "entries",
                         setup_format(setup, "%s,%s,%s", moved != nullptr ? moved : "",
                                      recorded != nullptr ? recorded : "", cluster),
-                        "receiver", receiver_describe(setup), "tokens", tokens_describe(setup, texts[TOKENS]));
+                        "receiver", receiver_describe(setup), "heartbeat", field_get(record, "heartbeat"), "tokens",
+                        tokens_describe(setup, texts[TOKENS]));
     if (node == nullptr) {
         command_complain("the files in %s are not as setup wrote them: use those of another node", setup->directory);
     }

@@ -141,13 +141,18 @@ static void plan_notifier(struct setup *setup)
     if (webhook != nullptr) {
         plan_secret(setup, "webhook", webhook, "baton-notify");
     }
+    const char *heartbeat = field_get(setup->record, "heartbeat");
+    if (heartbeat != nullptr) {
+        plan_secret(setup, "heartbeat", heartbeat, "baton-notify");
+    }
     const char *text =
         setup_format(setup,
                      "# Written by setup. The cluster and the token are in client.env; `baton notify "
-                     "--help` lists more settings.\n%s%s%s",
+                     "--help` lists more settings.\n%s%s%s%s",
                      path_line(setup, "BATON_CLIENT_CONFIG", "client.env"),
                      path_line(setup, "BATON_NOTIFY_WEBHOOK_FILE", webhook != nullptr ? "webhook" : nullptr),
-                     env_file_line(setup, "BATON_NOTIFY_COMMAND", command));
+                     env_file_line(setup, "BATON_NOTIFY_COMMAND", command),
+                     path_line(setup, "BATON_NOTIFY_HEARTBEAT_FILE", heartbeat != nullptr ? "heartbeat" : nullptr));
     (void)install_add(setup, "notify.env", text, "baton-notify");
 }
 
@@ -164,7 +169,7 @@ static bool receiver_remember(struct setup *setup)
         fault = "a per-user setup starts no notifier: give the receiver to the setup of a node or job host, as root";
     } else if (command != nullptr && (command[0] == 0 || setup_keep(setup, json_string(command)) == nullptr)) {
         fault = "--notify-command needs a shell command, in UTF-8";
-    } else if (file != nullptr && !bundle_read_webhook(file, url)) {
+    } else if (file != nullptr && !bundle_read_url("webhook", file, url)) {
         return false;
     }
     if (fault != nullptr) {
@@ -205,6 +210,9 @@ static void bundle_remember(struct setup *setup)
     }
     if (bundle->kind == BUNDLE_HOST) {
         field_set(setup->record, "holder", bundle->holder);
+    }
+    if (bundle->kind == BUNDLE_NODE) {
+        field_set(setup->record, "heartbeat", bundle->heartbeat);
     }
 }
 

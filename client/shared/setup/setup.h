@@ -38,6 +38,7 @@ int setup_run(const struct setup_request *request);
  *   endpoints   the members' URLs
  *   entries     every NAME=HOST entry that the node knows, the newest first
  *   receiver    the webhook and notify_command, if they came from the bundle
+ *   heartbeat   the URL of the dead man's switch in the node's bundle, if it has one
  *   tokens      name, role, prefixes, holder, digest and expires of each API token that came from a bundle
  *
  * On failure, prints the reason and returns NULL. */

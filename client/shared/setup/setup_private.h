@@ -44,6 +44,7 @@ struct setup_file {
  *   node, host, admin    the name of the installed bundle of that kind
  *   holder               the holder that the job host's token is bound to
  *   receiver             the webhook and notify command from the command line, which override the bundle's
+ *   heartbeat            the URL of the dead man's switch in the node's bundle, which applies with either receiver
  *   joined               set once the joining node has become a voter
  *   files                the digest of each file as setup wrote it
  *   pending              digests of files about to be written, so that an interrupted run is not taken for an edit
