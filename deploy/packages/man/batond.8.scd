@@ -23,7 +23,7 @@ or more nodes replicate their state with Raft. While a majority is up, locks are
 The package runs *batond* as user _batond_ in the unit _batond.service_, with the variables in _/etc/baton/node.env_ and
 _/etc/baton/batond.env_. The unit doesn't
 start until these name a cluster to bootstrap (*BATON_CLUSTER*) or to join (*BATON_JOIN*). *systemctl status batond* shows the node's
-state, or why it has not started.
+state, or why it has not started. A unit of your own can use *Type=notify*.
 
 # FLAGS
 
@@ -37,7 +37,7 @@ Without flags, batond runs as a single durable node. Each flag has an environmen
 	Transfers leadership, finishes in-flight requests, and exits with 0 within 5 seconds.
 
 *SIGHUP*
-	Reloads the token, certificate, key and CA files immediately. Without it, changes are reloaded within about 2 seconds. An invalid file, or a certificate with the wrong name or validity period, is not loaded.
+	Reloads the token, certificate, key and CA files immediately. Without it, changes are reloaded within about 2 seconds. An invalid file, or a certificate with the wrong name or validity period, is not loaded. In a terminal, a node without tokens or certificates stops instead.
 
 # EXIT CODES
 
