@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes an authority and certificates of it, for a test or for a cluster that has no other authority (docs/operations/tls.md).
+# Makes an authority and certificates of it, for a test or for a cluster that has no other authority (docs/operations/manual-install.md).
 #
 #   deploy/make-certs.sh DIRECTORY NODE[,HOST…]…
 #

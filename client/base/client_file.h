@@ -1,4 +1,4 @@
-/* client_file: the file that tells the `baton` program where its cluster is (docs/reference/client-file.md).
+/* client_file: the file that tells the `baton` program where its cluster is (docs/operations/downloads.md).
  *
  * The file's token, CA and holder apply only to the endpoints that it lists. Its values are therefore never exported as
  * environment variables, which a job would inherit and use for any endpoint. The exception is BATON_HOLDER, which
