@@ -176,7 +176,7 @@ static void excuse_dropped(struct audit *audit, struct followed_job *job, const 
 }
 
 /* A range does not store its timetable, so a late run lowers its count even if only a later timetable plans that instant.
- * docs/reference/edge-cases.md states this limit. */
+ * docs/internals/edge-cases.md states this limit. */
 static void add_requested(struct followed_job *job, const struct ledger *ledger, int64_t planned_s)
 {
     if (!is_due(job, planned_s) && accounts_of(ledger, planned_s).n_ranges > 0) {

@@ -5,7 +5,7 @@
  * - An agent that has just started uses it to decide which unfinished firings to resume.
  * - An agent uses it to tell the service for how long it keeps asking after a refusal (`last_request_within_ms`).
  * - `baton next` uses it to predict whether a host will give up its turn.
- * A test compares the table with its copy in docs/reference/waiting.md. */
+ * A test compares the table with its copy in docs/reference/waiting.md and docs/internals/waiting.md. */
 #ifndef BATON_RUN_FIRING_WAIT_TABLE_H
 #define BATON_RUN_FIRING_WAIT_TABLE_H
 

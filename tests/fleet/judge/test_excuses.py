@@ -6,9 +6,9 @@ import sys
 from pathlib import Path
 
 here = Path(__file__).resolve().parent
-PAGES = ("edge-cases.md", "guarantees.md", "status.md")
+PAGES = ("reference/edge-cases.md", "internals/edge-cases.md", "reference/guarantees.md", "reference/status.md")
 ENTRY = re.compile(r"^([a-z-]+) +(.+)$", re.MULTILINE)
-markdown = " ".join((here.parents[2] / "docs/reference" / page).read_text() for page in PAGES)
+markdown = " ".join((here.parents[2] / "docs" / page).read_text() for page in PAGES)
 manual = " ".join(re.sub(r"\]\([^)]*\)|[\[*]", "", markdown).split())  # without links and emphasis
 excuses = (here / "excuses.txt").read_text()
 listed = dict(ENTRY.findall(excuses))

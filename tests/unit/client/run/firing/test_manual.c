@@ -1,4 +1,5 @@
-/* Checks the manual's table of waits against run/firing/wait_table.c. A failure prints the row to paste. */
+/* Checks the tables of waits against run/firing/wait_table.c. The manual has the common rows, and the design notes the
+ * rare ones. A failure prints the row to paste. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -71,29 +72,45 @@ static void render_row(enum wait_obstacle obstacle, char row[ROW_BYTES])
     assert_int_equal(fclose(out), 0);
 }
 
-static void test_the_manual_has_each_row_of_the_table(void **state)
+/* Adds 1 to `found` for each obstacle whose row the page's table has. Returns the number of rows in that table. */
+static int count_rows(const char *path, int found[WAIT_OBSTACLES])
+{
+    char line[ROW_BYTES] = "";
+    int rows = 0;
+    FILE *page = fopen(path, "r");
+    assert_non_null(page);
+    while (strcmp(line, header) != 0) {
+        assert_non_null(fgets(line, sizeof line, page));
+    }
+    assert_non_null(fgets(line, sizeof line, page)); /* skips the separator line of the table */
+    for (; fgets(line, sizeof line, page) != nullptr && line[0] == '|'; rows++) {
+        for (enum wait_obstacle obstacle = WAIT_FOR_NOTHING + 1; obstacle < WAIT_OBSTACLES; obstacle++) {
+            char row[ROW_BYTES];
+            render_row(obstacle, row);
+            found[obstacle] += strcmp(line, row) == 0;
+        }
+    }
+    assert_int_equal(fclose(page), 0);
+    return rows;
+}
+
+static void test_the_docs_have_each_row_of_the_table_once(void **state)
 {
     (void)state;
-    char line[ROW_BYTES] = "";
+    int found[WAIT_OBSTACLES] = {};
+    int rows = count_rows(MANUAL, found);
+    rows += count_rows(DESIGN_NOTES, found);
     int wrong = 0;
-    FILE *manual = fopen(MANUAL, "r");
-    assert_non_null(manual);
-    while (strcmp(line, header) != 0) {
-        assert_non_null(fgets(line, sizeof line, manual));
-    }
-    assert_non_null(fgets(line, sizeof line, manual)); /* skips the separator line of the table */
     for (enum wait_obstacle obstacle = WAIT_FOR_NOTHING + 1; obstacle < WAIT_OBSTACLES; obstacle++) {
-        char row[ROW_BYTES];
-        render_row(obstacle, row);
-        assert_non_null(fgets(line, sizeof line, manual));
-        if (strcmp(line, row) != 0) {
-            print_error("expected: %s", row);
+        if (found[obstacle] != 1) {
+            char row[ROW_BYTES];
+            render_row(obstacle, row);
+            print_error("expected once: %s", row);
             wrong++;
         }
     }
     assert_int_equal(wrong, 0);
-    assert_string_equal(fgets(line, sizeof line, manual), "\n");
-    assert_int_equal(fclose(manual), 0);
+    assert_int_equal(rows, WAIT_OBSTACLES - 1);
 }
 
 static void test_the_limits_are_as_long_as_the_manual_says(void **state)
@@ -110,7 +127,7 @@ static void test_the_limits_are_as_long_as_the_manual_says(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_the_manual_has_each_row_of_the_table),
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_the_docs_have_each_row_of_the_table_once),
                                        cmocka_unit_test(test_the_limits_are_as_long_as_the_manual_says)};
     return cmocka_run_group_tests(tests, nullptr, nullptr);
 }
