@@ -56,7 +56,8 @@ static const char exits[] = "     COMMAND's exit code, or 128 + the signal that 
                             "124  COMMAND was stopped after --max-runtime\n"
                             "125  the service can't be reached, and COMMAND didn't run\n"
                             "126  COMMAND can't be executed\n"
-                            "127  COMMAND wasn't found";
+                            "127  COMMAND wasn't found\n"
+                            "143  SIGTERM ended COMMAND, or COMMAND exited with 0 when told to stop";
 
 static int parse(int argc, char **argv, struct run_options *options, struct common *common)
 {
