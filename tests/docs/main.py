@@ -18,7 +18,7 @@ import pages
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-PAGES = ["README.md", "CONTRIBUTING.md", "SECURITY.md", "docs/**/*.md", "openapi/examples/README.md"]
+PAGES = ["README.md", "CONTRIBUTING.md", "SECURITY.md", "docs/**/*.md", "openapi/examples/README.md", "deploy/recipes/ansible/README.md"]
 PASTED = [ROOT / "docs/tutorial.md", ROOT / "docs/guides/curl.md"]  # these pages must do their own waiting
 SECURED = [ROOT / "docs/guides/cron.md", ROOT / "docs/guides/curl.md"]  # these start on a job host of a cluster with TLS and API tokens
 AT_ONCE = 8  # most of them wait for something

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The jobs of docs/guides/recipes.md, taken from that page, on four packaged hosts under systemd with the real programs.
+# The jobs of docs/guides/recipes.md and deploy/recipes, taken from there, on four packaged hosts under systemd with the real programs.
 # Triggers replace the timetables, and each call of `recipe` lists what else differs. reboots.sh has whole rounds of patches.
 #
 #   tests/deploy/packages/recipes.sh        ends with a line `N passed, N failed`
@@ -56,7 +56,7 @@ boot_host() {
         echo "127.0.0.1 localhost $1" >"$scratch/$1/etc/hosts" && power_on "$1" && has_booted "$1"
 }
 
-# The sandbox stays, apart from /shared and from what "Repair over several nights" opens.
+# The sandbox stays, apart from /shared and from what repair.yaml opens.
 set_up_agent() {
     copy n1 /home/admin/cluster/hosts.bundle "$1" && on "$1" 'install -d -o baton-agent /srv/archive
         printf "[Service]\nReadWritePaths=/shared /srv/archive\n" | install -D -m 644 /dev/stdin /etc/systemd/system/baton-agent.service.d/override.conf
@@ -343,7 +343,7 @@ listen web
 END
     on n1 'useradd -m -G haproxy deploy; ssh-keygen -q -t ed25519 -N "" -f /shared/key
         install -D -m 644 /shared/key.pub /home/deploy/.ssh/authorized_keys; systemctl start ssh haproxy' &&
-        saved_block docs/guides/recipes.md balancer >"$shared/balancer" &&
+        cp "$root/deploy/recipes/balancer" "$shared" &&
         each 'n2 n3' on 'install /shared/balancer /usr/local/bin; echo 10.0.0.1 lb >>/etc/hosts
             install -D -m 600 /shared/key .ssh/id_ed25519; ssh-keyscan -T 60 lb >.ssh/known_hosts
             printf "[Service]\nExecStartPre=sleep 2\n" | install -D -m 644 /dev/stdin /etc/systemd/system/nginx.service.d/slow.conf

@@ -85,9 +85,11 @@ saved_block() {
     sed -n "/^<!-- saved as $2 -->\$/,/^\`\`\`\$/p" "$root/$1" | sed '1,2d; $d' | grep .
 }
 
-# recipe FILE [OLD NEW]…: the jobs of that block of the manual's recipes, to append to an agent.yaml. Each text OLD has to occur there.
+# recipe FILE [OLD NEW]…: the jobs of that file of deploy/recipes, or of that block of the manual's recipes, to append to an agent.yaml.
+# Each text OLD has to occur there.
 recipe() (
-    text=$(saved_block docs/guides/recipes.md "$1" | grep '^  ') || return 1
+    file=$root/deploy/recipes/$1
+    text=$(if [ -f "$file" ]; then cat "$file"; else saved_block docs/guides/recipes.md "$1"; fi | grep '^  ') || return 1
     shift
     while [ $# -gt 0 ]; do
         case $text in

@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""Runs the job of docs/guides/other-languages.md against a real node: job.py BATOND COMMAND..."""
+"""Runs openapi/examples/job.ts against a real node: job.py BATOND COMMAND..."""
 
 import os
 import pathlib

@@ -1,3 +1,11 @@
+// Guards a command with a generated client. Schedule this program on every host at 03:00 UTC. One host gets status 201, runs the
+// command in the program's arguments, and reports the exit code. Build and run it in a folder that has openapi/baton-client.yaml:
+//
+//     npm init -y && npm pkg set type=module
+//     npm install openapi-fetch openapi-typescript typescript@5 @types/node
+//     npx openapi-typescript baton-client.yaml --output baton.ts
+//     npx tsc --strict --module nodenext job.ts
+//     node job.js /usr/local/bin/backup
 import { spawnSync } from "node:child_process";
 import { hostname } from "node:os";
 import createClient from "openapi-fetch";
