@@ -50,6 +50,7 @@ for folder in /tmp /root /run /dev/shm; do
 done
 rm -f "$machine/etc/baton/client.env" # only in the overlay: it names the developer's own cluster
 over "$repository" # it may be in one of those folders, or on a disk of its own
+[ -e "$machine$repository/build/plain" ] || ln -s release "$machine$repository/build/plain" # the manual's build from source
 
 for program in cc c++ gcc g++ cmake; do
     if found=$(command -v "$program"); then
