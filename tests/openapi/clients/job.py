@@ -1,5 +1,5 @@
 #!/usr/bin/python3 -B
-"""Runs openapi/examples/job.ts against a real node: job.py BATOND COMMAND..."""
+"""Runs openapi-fetch/job.ts, the example of docs/guides/other-languages.md, against a real node: job.py BATOND COMMAND..."""
 
 import os
 import pathlib

@@ -17,7 +17,6 @@ check() (
         cd "$engine" &&
         rm -rf baton baton.ts out && # what an earlier run generated
         cp "$here/$1"/* "$here/tsconfig.json" "$repository/openapi/baton-client.yaml" . &&
-        if [ "$1" = openapi-fetch ]; then cp "$repository/openapi/examples/job.ts" .; fi &&
         npm run --silent generate &&
         node_modules/.bin/tsc &&
         "$here/scenario.py" "$batond" node out/scenario.js &&
