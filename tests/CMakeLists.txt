@@ -4,7 +4,7 @@ if(CMOCKA_VERSION VERSION_LESS 2) # cmocka 2 renamed this assertion, and warns a
 endif()
 
 # Tests that need more than about 3 s of CPU. They get the label `slow`, start first, and run in `tests/run.sh extra`.
-set(SLOW_TESTS contract_fixed contract_rules_3 sim_fixed sim_fixed_short
+set(SLOW_TESTS contract_fixed sim_fixed sim_fixed_short
                replica_changing replica_clock replica_elections replica_full_disk replica_slow_disk replica_snapshot
                test_core_capacity test_core_ledger_hostile test_core_load test_core_memory test_core_status_random
                test_agent_load_size test_base_time test_client_install test_codec_frame test_storage_crash test_storage_damage

@@ -45,13 +45,13 @@ void copy_text(char to[CONTRACT_TEXT], const char *from)
 
 void contract_draw_init(struct contract_draw *draw, uint64_t seed, struct contract_profile profile)
 {
-    uint32_t rules = profile.rules;
-    *draw = (struct contract_draw){.random = seed, .rules = rules, .entry = 1, .ends_entry = true, .now_ms = 1000};
+    *draw =
+        (struct contract_draw){.random = seed, .rules = profile.rules, .entry = 1, .ends_entry = true, .now_ms = 1000};
     draw->is_crowded = seed % 10 == 5;
     draw->holders = draw->is_crowded ? 24 : percent(draw, 20) ? 12 : 6;
     draw->busy = (int)below(draw, CONTRACT_DRAW_SCHEDULES);
     draw->wall_offset_ms = (FIRST_HOUR_S + 30 * 86400) * (int64_t)1000;
-    draw->has_timetables = rules >= 4 && seed % 2 == 0;
+    draw->has_timetables = seed % 2 == 0;
     /* Seeds with timetables rarely raise the floor, so the other seeds do it more often. */
     draw->fills_memory = !profile.is_rolling && seed % 2 == 1;
     if (profile.is_rolling) {
@@ -60,10 +60,10 @@ void contract_draw_init(struct contract_draw *draw, uint64_t seed, struct contra
         draw->holders = 3;
         draw->dissent_percent = seed % 2 == 0 ? 2 : 20;
         draw->parallel = seed % 3 == 0 ? 2 : 1;
-    } else if (rules >= 5 && draw->has_timetables) {
+    } else if (draw->has_timetables) {
         draw->holders = seed % 6 == 2 ? 20 : draw->holders; /* more than CONTRACT_DECLARERS */
         draw->fleet_percent = seed % 10 == 0 ? 0 : 12;
-    } else if (rules >= 5) {
+    } else {
         draw->fleet_percent = seed % 4 == 3 ? 4 : 0;
     }
 }
@@ -192,8 +192,8 @@ void write_instant(struct contract_draw *draw, int64_t s, char text[CONTRACT_TEX
         {0, "%Y-%m-00T%H:%M:%S", "Z"},
         {0, "2026-02-29T%H:%M:%S", "Z"},
     };
-    enum { RFC_3339_FORMS = 13, INSTANT_FORMS = 20 };
-    const struct form *form = percent(draw, 97) ? &forms[below(draw, draw->rules >= 4 ? INSTANT_FORMS : RFC_3339_FORMS)]
+    enum { INSTANT_FORMS = 20 };
+    const struct form *form = percent(draw, 97) ? &forms[below(draw, INSTANT_FORMS)]
                                                 : &forms[INSTANT_FORMS + below(draw, _Countof(forms) - INSTANT_FORMS)];
     time_t seconds = (time_t)(s + form->ahead_minutes * 60);
     struct tm tm;
@@ -312,12 +312,13 @@ static void write_key(char key[CONTRACT_TEXT], unsigned number)
 static void draw_new_acquire(struct contract_draw *draw, const struct contract_model *model, int schedule,
                              struct contract_command *command)
 {
+    static const char *const metadata[] = {"{}", "{\"a\":1}", "{\"a\":2}"};
     command->kind = CONTRACT_ACQUIRE;
     copy_text(command->name, SCHEDULES[schedule]);
     write_key(command->key, draw->keys++);
     write_text(command->body.holder, "host-", below(draw, draw->holders));
     if (percent(draw, 50)) {
-        write_text(command->body.metadata, "", below(draw, 3));
+        copy_text(command->body.metadata, PICK(draw, metadata));
     }
     command->body.is_endless = percent(draw, draw->has_timetables ? 1 : 5);
     if (command->body.is_endless) {
@@ -330,14 +331,14 @@ static void draw_new_acquire(struct contract_draw *draw, const struct contract_m
     }
     draw_occurrence(draw, schedule, command->body.occurrence);
     draw_durations(draw, &command->body);
-    command->is_provisional = draw->rules >= 4 && percent(draw, is_timetabled(draw, schedule) ? 50 : 10);
+    command->is_provisional = percent(draw, is_timetabled(draw, schedule) ? 50 : 10);
     if (is_timetabled(draw, schedule)) {
         draw_firing(draw, model, command);
     }
-    if (draw->rules >= 4 && percent(draw, 5)) {
+    if (percent(draw, 5)) {
         draw_takeover(model, command);
     }
-    command->body.lets_expire = draw->rules >= 8 && !command->is_provisional && draw->keys % 6 == 0;
+    command->body.lets_expire = !command->is_provisional && draw->keys % 6 == 0;
     if (is_timetabled(draw, schedule)) {
         draw_facts(draw, model, command);
     }
@@ -441,9 +442,8 @@ static void draw_release(struct contract_draw *draw, const struct contract_model
     const struct contract_run *late = percent(draw, 60) ? run_being_taken_over(model, command->name) : nullptr;
     command->token = late != nullptr ? late->token : draw_token(draw, model, command->name);
     step->granted_by[0] = step_of(model, granted_by, command->token);
-    command->outcome =
-        percent(draw, 92) ? outcomes[below(draw, _Countof(outcomes) - (draw->rules < 4))] : CONTRACT_NOTHING;
-    if (draw->rules >= 4 && percent(draw, 40)) {
+    command->outcome = percent(draw, 92) ? PICK(draw, outcomes) : CONTRACT_NOTHING;
+    if (percent(draw, 40)) {
         draw_report(draw, command);
     }
 }
@@ -597,7 +597,7 @@ static void draw_command(struct contract_draw *draw, const struct contract_model
         draw_idle_command(draw, model, command);
         return;
     }
-    if (draw->rules >= 12 && draw->has_timetables && draw->dispute.commands == 0 && below(draw, 250) == 0) {
+    if (draw->has_timetables && draw->dispute.commands == 0 && below(draw, 250) == 0) {
         draw_begin_dispute(draw);
     }
     if (draw->dispute.commands > 0) {
@@ -689,7 +689,7 @@ void contract_draw_step(struct contract_draw *draw, const struct contract_model 
         step->command.kind = CONTRACT_LEADER;
     } else if (dice == 0) { /* snapshots are only taken between entries */
         step->kind = CONTRACT_STEP_RELOAD;
-    } else if (draw->rules >= 11 && step->id % RESTORE_STEPS == 0 && step->id / RESTORE_STEPS <= CONTRACT_RESTORES) {
+    } else if (step->id % RESTORE_STEPS == 0 && step->id / RESTORE_STEPS <= CONTRACT_RESTORES) {
         draw->ends_entry = true;
         step->kind = CONTRACT_STEP_RESTORE;
     } else if (dice < 120) {
@@ -700,7 +700,7 @@ void contract_draw_step(struct contract_draw *draw, const struct contract_model 
     } else {
         draw_command(draw, model, granted_by, step);
     }
-    if (step->command.kind == CONTRACT_TRIGGER && draw->rules >= 12 && percent(draw, 50)) {
+    if (step->command.kind == CONTRACT_TRIGGER && percent(draw, 50)) {
         struct contract_counts counts;
         contract_model_count(model, &counts);
         step->command.has_seen = true;

@@ -32,7 +32,7 @@ int64_t draw_planned_after(const struct contract_draw *draw, const struct contra
 static int64_t local_of(const struct contract_draw *draw, const struct contract_definition *definition,
                         int64_t planned_s)
 {
-    return draw->rules < 5 || strcmp(definition->timezone, "UTC") == 0 ? 0 : planned_s - draw->zone_shift_s + 20700;
+    return strcmp(definition->timezone, "UTC") == 0 ? 0 : planned_s - draw->zone_shift_s + 20700;
 }
 
 static int64_t now_s(const struct contract_draw *draw)
@@ -94,15 +94,15 @@ void draw_declaration(struct contract_draw *draw, const struct contract_model *m
         declaration->definition.is_enforced = false;
     }
     struct contract_definition *definition = &declaration->definition;
-    if (draw->rules >= 5 && definition->cron[0] != '\0' && !draw->time.no_growth && percent(draw, 30)) {
+    if (definition->cron[0] != '\0' && !draw->time.no_growth && percent(draw, 30)) {
         toggle_marker(definition);
     }
-    if (strcmp(definition->timezone, "UTC") != 0 && !draw->time.no_growth && percent(draw, draw->rules >= 5 ? 20 : 1)) {
+    if (strcmp(definition->timezone, "UTC") != 0 && !draw->time.no_growth && percent(draw, 20)) {
         copy_text(definition->timezone, percent(draw, 50) ? "asia/kathmandu" : "Asia/Kathmandu");
         definition->rule = contract_core_rule(definition);
     }
     declaration->keeps_existing = percent(draw, 40);
-    if (draw->rules >= 5 && percent(draw, 20)) {
+    if (percent(draw, 20)) {
         draw_job_info(draw, declaration);
     }
 }
@@ -137,8 +137,8 @@ void draw_firing(struct contract_draw *draw, const struct contract_model *model,
     acquire->has_declaration = percent(draw, 30);
     draw_declaration(draw, model, acquire, 3);
     /* A host that keeps an old line. It is rare where it would win, so that other timetables stay for a while. */
-    bool would_win = draw->rules >= 12 && !(has_timetable && timetable.definition.is_enforced);
-    if (draw->rules >= 11 && !draw->time.no_growth && below(draw, would_win ? 2000 : 100) < 8) {
+    bool would_win = !(has_timetable && timetable.definition.is_enforced);
+    if (!draw->time.no_growth && below(draw, would_win ? 2000 : 100) < 8) {
         struct contract_definition *old = &acquire->declaration.definition;
         *old = (struct contract_definition){.every_ms = 7000, .timezone = "UTC", .max_attempts = 1};
         old->rule = contract_core_rule(old);
@@ -219,7 +219,7 @@ static bool expects_stored(struct contract_draw *draw, const struct contract_mod
         return (verdict != CONTRACT_WINS) == percent(draw, 95);
     }
     return !acquire->has_declaration || acquire->declaration.keeps_existing || stored->is_enforced ||
-           (draw->rules >= 11 && percent(draw, draw->rules == 11 ? 50 : 5)); /* it takes the host for outdated */
+           percent(draw, 5); /* it takes the host for outdated */
 }
 
 void draw_facts(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command)
@@ -237,12 +237,12 @@ void draw_facts(struct contract_draw *draw, const struct contract_model *model, 
     if (command->kind != CONTRACT_ACQUIRE || (!has_timetable && !declares) || percent(draw, 3)) {
         return;
     }
-    if (draw->rules >= 12 && command->facts.declared_rule != 0) {
+    if (command->facts.declared_rule != 0) {
         resolve_own(draw, has_timetable ? &timetable.definition : nullptr, command);
     }
     bool keeps = has_timetable && expects_stored(draw, model, command, &timetable.definition);
     struct contract_definition in_force = keeps ? timetable.definition : *declared;
-    if (draw->rules >= 5 && has_timetable && strcasecmp(in_force.timezone, timetable.definition.timezone) == 0) {
+    if (has_timetable && strcasecmp(in_force.timezone, timetable.definition.timezone) == 0) {
         copy_text(in_force.timezone, timetable.definition.timezone);
         in_force.rule = contract_core_rule(&in_force);
     }
@@ -255,7 +255,7 @@ void draw_facts(struct contract_draw *draw, const struct contract_model *model, 
         resolve(draw, definition, planned_until(draw, definition, now_s(draw) + period_of(definition) / 4 % 61),
                 &command->facts);
     }
-    if (draw->rules >= 11 && command->facts.rule != 0 && command->facts.declared_rule != 0) {
+    if (command->facts.rule != 0 && command->facts.declared_rule != 0) {
         int64_t own_s = planned_until(draw, declared, instant.is_valid ? instant.s : now_s(draw));
         bool is_meant = !instant.is_valid || own_s == instant.s;
         command->facts.stray_s = is_meant && planned_until(draw, definition, own_s) != own_s ? own_s : 0;
@@ -356,7 +356,7 @@ void draw_timetable_command(struct contract_draw *draw, const struct contract_mo
         command->declaration.is_admin = percent(draw, 50);
         write_text(command->body.holder, "host-", below(draw, draw->holders));
         command->body.holder[0] = percent(draw, 10) ? '\0' : command->body.holder[0];
-        if (draw->rules >= 5 && command->body.holder[0] != '\0' && percent(draw, 50)) {
+        if (command->body.holder[0] != '\0' && percent(draw, 50)) {
             draw_agent_name(draw, command->presence.agent);
         }
     } else if (dice < 990) {

@@ -51,7 +51,7 @@ static void draw_agent_report(struct contract_draw *draw, struct contract_agent_
     if (n > 0 && percent(draw, 20)) {
         (void)snprintf(report->cannot_start, CONTRACT_TEXT, "%s no such program\n", ids[0]);
     }
-    if (draw->rules >= 6 && percent(draw, 70)) {
+    if (percent(draw, 70)) {
         (void)snprintf(report->definitions, CONTRACT_TEXT, "%.*s", 4 * (int)n,
                        percent(draw, 70) ? "0123456789ab" : "ffff456789ab");
         copy_text(report->rejection, percent(draw, 20) ? "jobs.yaml:3: unknown key" : "");
@@ -75,10 +75,10 @@ static void draw_heartbeat(struct contract_draw *draw, const struct contract_mod
     }
     presence->is_short = percent(draw, known != nullptr ? 60 : 5);
     presence->is_stopping = percent(draw, 15);
-    if (draw->rules >= 6 && !presence->is_short && percent(draw, 40)) {
+    if (!presence->is_short && percent(draw, 40)) {
         presence->is_displaced = percent(draw, 80);
         presence->report.instance = below(draw, 4);
-    } else if (draw->rules >= 6 && !presence->is_short && presence->is_stopping && percent(draw, 50)) {
+    } else if (!presence->is_short && presence->is_stopping && percent(draw, 50)) {
         presence->keeps_report = true;
         presence->report =
             (struct contract_agent_report){.forget_after_ms = 20000, .rejection = "jobs.yaml: invalid YAML"};
@@ -86,7 +86,7 @@ static void draw_heartbeat(struct contract_draw *draw, const struct contract_mod
     if (percent(draw, 20)) {
         copy_text(presence->prefix, PICK(draw, prefixes));
         presence->max_agents = below(draw, 4);
-        if (draw->rules >= 6 && !presence->is_short) {
+        if (!presence->is_short) {
             presence->max_host_agents = below(draw, 3);
             presence->max_listed_jobs = below(draw, 6);
         }
@@ -191,7 +191,7 @@ void draw_job_info(struct contract_draw *draw, struct contract_declaration *decl
     declaration->has_estimate = percent(draw, 50);
     declaration->has_description = percent(draw, 50);
     declaration->has_source = percent(draw, 50);
-    declaration->has_expected_every = draw->rules >= 6 && percent(draw, 30);
+    declaration->has_expected_every = percent(draw, 30);
     declaration->info.expected_every_ms = declaration->has_expected_every ? 60000 * below(draw, 3) : 0;
     declaration->info.estimate_ms = declaration->has_estimate ? 1000 * below(draw, 3) : 0;
     copy_text(declaration->info.description, declaration->has_description ? PICK(draw, texts) : "");

@@ -41,7 +41,7 @@ void draw_declaration(struct contract_draw *draw, const struct contract_model *m
 void draw_timetable_command(struct contract_draw *draw, const struct contract_model *model,
                             struct contract_command *command);
 
-/* ---- contract_draw_dispute.c: from feature version 12 on ---- */
+/* ---- contract_draw_dispute.c ---- */
 
 void draw_begin_dispute(struct contract_draw *draw);
 void draw_dispute_command(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
@@ -69,9 +69,9 @@ void draw_rolling_facts(struct contract_draw *draw, const struct contract_model 
 void draw_rolling_command(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,
                           struct contract_step *step);
 
-/* ---- contract_draw_rounds.c: from feature version 6 on ---- */
+/* ---- contract_draw_rounds.c ---- */
 
-/* These add the fields of feature version 6 to a participant's command. */
+/* These add the fields for rounds to a participant's command. */
 void draw_round_constraints(struct contract_draw *draw, struct contract_command *command);
 void draw_round_request(struct contract_draw *draw, struct contract_command *acquire);
 /* Draws a command that advances a round. The caller has put a schedule id into step->command.name. */

@@ -87,7 +87,7 @@ static void draw_constraints(struct contract_draw *draw, const struct contract_m
     if (percent(draw, draw->dissent_percent)) {
         draw_dissent(draw, command);
     }
-    if (draw->rules >= 6 && constraints->job[0] != '\0') {
+    if (constraints->job[0] != '\0') {
         draw_round_constraints(draw, command);
     }
 }
@@ -149,10 +149,9 @@ void draw_rolling_acquire(struct contract_draw *draw, const struct contract_mode
     command->body.ttl_ms = percent(draw, 90) ? 60000 : 2500;
     command->is_provisional = percent(draw, 40);
     command->knows_reruns = percent(draw, 60);
-    command->body.lets_expire =
-        draw->rules >= 8 && !command->is_provisional && !command->has_constraints && draw->keys % 4 == 0;
+    command->body.lets_expire = !command->is_provisional && !command->has_constraints && draw->keys % 4 == 0;
     command->may_overlap = draw->keys / 32 % 3 == 1; /* for 32 keys in a row, so that such grants overlap */
-    command->skips_overlap = draw->rules >= 8 && draw->keys % 3 == 0;
+    command->skips_overlap = draw->keys % 3 == 0;
     draw_firing(draw, model, command);
     if (!draw->time.no_growth && !percent(draw, draw->dissent_percent)) {
         use_common_timetable(&command->declaration.definition);
@@ -161,9 +160,7 @@ void draw_rolling_acquire(struct contract_draw *draw, const struct contract_mode
         command->decline = PICK(draw, DECLINES);
         copy_text(command->report.message, percent(draw, 50) ? "" : "not today");
     }
-    if (draw->rules >= 6) {
-        draw_round_request(draw, command);
-    }
+    draw_round_request(draw, command);
     draw_rolling_facts(draw, model, command);
 }
 
@@ -184,10 +181,10 @@ static void draw_release(struct contract_draw *draw, const struct contract_model
     }
     if (command->outcome == CONTRACT_ABANDONED && percent(draw, 60)) {
         static const char *const reasons[] = {"declined", "skipped", "hosts_busy", "nobody_asked" /* returned */};
-        command->report.failure = draw->rules >= 6 ? PICK(draw, reasons) : PICK(draw, DECLINES);
+        command->report.failure = PICK(draw, reasons);
     } else if (command->report.failure == nullptr && percent(draw, 50)) {
         command->outcome = CONTRACT_SUCCEEDED;
-    } else if (draw->rules >= 6 && command->outcome == CONTRACT_FAILED && percent(draw, 30)) {
+    } else if (command->outcome == CONTRACT_FAILED && percent(draw, 30)) {
         command->report.failure = "unverified";
     }
 }
@@ -219,7 +216,7 @@ static void draw_about_timetable(struct contract_draw *draw, const struct contra
         if (percent(draw, 50)) {
             command->rerun_of_s = (draw->time.wall_ms / 1000 / PERIOD_S + 1 - (int64_t)below(draw, 8)) * PERIOD_S;
         }
-        command->is_for_remaining = draw->rules >= 6 && percent(draw, command->rerun_of_s != 0 ? 3 : 50);
+        command->is_for_remaining = percent(draw, command->rerun_of_s != 0 ? 3 : 50);
     }
 }
 
@@ -271,7 +268,7 @@ void draw_rolling_command(struct contract_draw *draw, const struct contract_mode
     copy_text(command->name, draw_rolling_schedule(draw));
     copy_text(command->actor, "ops");
     copy_text(command->reason, "because");
-    if (draw->rules >= 6 && percent(draw, 35)) {
+    if (percent(draw, 35)) {
         draw_round_command(draw, model, granted_by, step);
     } else if (dice < 45) {
         draw_rolling_acquire(draw, model, command);
@@ -289,7 +286,7 @@ void draw_rolling_command(struct contract_draw *draw, const struct contract_mode
     } else {
         command->kind = percent(draw, 25) ? CONTRACT_STOP : CONTRACT_RESUME;
         copy_text(command->name, draw_target(draw));
-        if (draw->rules >= 6 && command->kind == CONTRACT_RESUME && percent(draw, 40)) {
+        if (command->kind == CONTRACT_RESUME && percent(draw, 40)) {
             write_text(command->body.holder, "host-", below(draw, draw->holders));
         }
     }

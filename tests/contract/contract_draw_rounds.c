@@ -1,5 +1,5 @@
-/* Draws what feature version 6 adds to a rolling test. The hosts' job files change with every *stretch* of
- * STRETCH_STEPS steps, so that each seed covers all kinds of stages and limits. The commands here are those of
+/* Draws the stages, reboots and tolerated failures of a rolling test. The hosts' job files change with every *stretch*
+ * of STRETCH_STEPS steps, so that each seed covers all kinds of stages and limits. The commands here are those of
  * well-behaved hosts; without them, few rounds would reach a second stage. */
 #include "contract_draw_private.h"
 

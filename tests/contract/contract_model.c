@@ -35,14 +35,7 @@ void contract_model_close(struct contract_model *model)
 
 void contract_model_set_rules(struct contract_model *model, uint32_t version)
 {
-    bool brings_wall_ends = model->rules < 8 && version >= 8;
     model->rules = version;
-    for (size_t i = 0; brings_wall_ends && i < CONTRACT_FREEZES; i++) {
-        model_set_wall_end(model, &model->freezes[i]);
-    }
-    for (size_t i = 0; brings_wall_ends && i < model->n_drains; i++) {
-        model_set_wall_end(model, &model->drains[i]);
-    }
 }
 
 void contract_model_raise_rules(struct contract_model *model, uint32_t version)
@@ -184,7 +177,7 @@ static bool is_wider(const char *a, const char *b)
 
 void model_set_wall_end(const struct contract_model *model, struct contract_freeze *freeze)
 {
-    freeze->has_wall_end = model->rules >= 8 && model->wall_is_agreed && freeze->ttl_ms != 0;
+    freeze->has_wall_end = model->wall_is_agreed && freeze->ttl_ms != 0;
     if (freeze->has_wall_end) {
         freeze->end_wall_ms = model->wall_ms + (int64_t)(freeze->deadline_ms - model->now_ms);
     }
@@ -230,7 +223,7 @@ const struct contract_freeze *model_freeze_of(const struct contract_model *model
 bool model_has_host_pause(const struct contract_model *model, const struct contract_schedule *member)
 {
     size_t job_len = strlen(member->rolling.constraints.job);
-    for (int i = 0; model->rules >= 12 && job_len > 0 && i < CONTRACT_FREEZES; i++) {
+    for (int i = 0; job_len > 0 && i < CONTRACT_FREEZES; i++) {
         const char *scope = model->freezes[i].scope;
         if (strcspn(scope, "*") > job_len + 1 && is_in_scope(scope, member->id)) {
             return true;
@@ -381,7 +374,7 @@ static bool is_future(const struct contract_model *model, struct contract_instan
     int64_t wall_ms = model_estimated_wall_ms(model);
     struct contract_instant horizon = {
         .is_valid = true, .s = wall_ms / 1000 + 60, .ns = (uint32_t)(wall_ms % 1000) * 1000000};
-    return model->rules >= 4 && contract_instant_compare(instant, horizon) > 0;
+    return contract_instant_compare(instant, horizon) > 0;
 }
 
 static bool has_floor(const struct contract_model *model, const struct contract_schedule *schedule)
@@ -402,14 +395,13 @@ bool model_is_below_floor(const struct contract_model *model, struct contract_sc
            model_occurrence(schedule, text) == nullptr;
 }
 
-/* The parts of the occurrence memory, each with its own limit. Before feature version 4, all occurrences are in
- * MEMORY_PAST. */
+/* The parts of the occurrence memory, each with its own limit. */
 enum memory { MEMORY_PAST, MEMORY_FUTURE, MEMORY_NAMES, MEMORIES };
 
 static enum memory memory_of(const struct contract_model *model, const struct contract_occurrence *occurrence)
 {
     if (!occurrence->instant.is_valid) {
-        return model->rules >= 4 ? MEMORY_NAMES : MEMORY_PAST;
+        return MEMORY_NAMES;
     }
     return is_future(model, occurrence->instant) ? MEMORY_FUTURE : MEMORY_PAST;
 }
@@ -432,7 +424,7 @@ static void forget_occurrence(struct contract_model *model, struct contract_sche
             continue;
         }
         oldest = oldest == nullptr ? occurrence : oldest;
-        if (memory == MEMORY_PAST && occurrence->instant.is_valid &&
+        if (memory == MEMORY_PAST &&
             (earliest == nullptr || contract_instant_compare(occurrence->instant, earliest->instant) < 0)) {
             earliest = occurrence;
         }
@@ -444,12 +436,12 @@ static void forget_occurrence(struct contract_model *model, struct contract_sche
     }
     model->counts.floors_raised += earliest != nullptr;
     model->counts.futures_forgotten += memory == MEMORY_FUTURE;
-    model->counts.strings_forgotten += earliest == nullptr && memory != MEMORY_FUTURE;
+    model->counts.strings_forgotten += memory == MEMORY_NAMES;
     remove_occurrence(schedule, earliest != nullptr ? earliest : oldest);
 }
 
 /* Whether this part of the memory is over its limit. Running occurrences that are not among the newest
- * CONTRACT_OCCURRENCES don't count towards it. In feature version 1, only one running occurrence counts. */
+ * CONTRACT_OCCURRENCES don't count towards it. */
 static bool is_overfull(const struct contract_model *model, struct contract_schedule *schedule, enum memory memory)
 {
     size_t n = 0;
@@ -458,10 +450,10 @@ static bool is_overfull(const struct contract_model *model, struct contract_sche
         const struct contract_occurrence *occurrence = &schedule->occurrences[i - 1];
         if (memory_of(model, occurrence) == memory) {
             n++;
-            beside += (model->rules == 1 || n > CONTRACT_OCCURRENCES) && model_runs_now(schedule, occurrence);
+            beside += n > CONTRACT_OCCURRENCES && model_runs_now(schedule, occurrence);
         }
     }
-    return n > CONTRACT_OCCURRENCES + beside - (model->rules == 1 && beside > 0);
+    return n > CONTRACT_OCCURRENCES + beside;
 }
 
 void model_clear_occurrences(struct contract_model *model, const struct contract_command *command,
@@ -619,7 +611,7 @@ void contract_model_advance(struct contract_model *model, const struct contract_
     model->index = entry->index;
     model->wall_ms = entry->wall_ms;
     model->no_growth = entry->no_growth;
-    model->wall_is_agreed = entry->wall_is_agreed && model->rules >= 4;
+    model->wall_is_agreed = entry->wall_is_agreed && model->rules >= CONTRACT_RULES_FLOOR;
     model_measure_downtime(model);
     model_end_lost_periods(model);
     expire(model);

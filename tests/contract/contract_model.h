@@ -27,7 +27,8 @@ enum {
     CONTRACT_SCHEDULES = 16, /* the most schedules that a model can hold */
     CONTRACT_SLOTS = 26,     /* the most live grants of one schedule in a test */
     CONTRACT_KEPT_RUNS = 16,
-    CONTRACT_RULES = 13, /* the newest feature version; a new model starts with it */
+    CONTRACT_RULES_FLOOR = 12, /* the oldest feature version that the model knows */
+    CONTRACT_RULES = 13,       /* the newest feature version; a new model starts with it */
     CONTRACT_OCCURRENCES = 64,
     CONTRACT_GROUPS = 8,
     CONTRACT_FREEZES = 16,
@@ -333,7 +334,8 @@ struct contract_model *contract_model_open(uint64_t (*rule_of)(const struct cont
 struct contract_model *contract_model_copy(const struct contract_model *model);
 void contract_model_close(struct contract_model *model);
 
-/* Sets the feature version, from 1 on. A new model has the newest. */
+/* Sets the feature version. A new model has the newest. Below the floor, the model knows only the beginning of a new
+ * log: the first entry starts at version 1, with the leader's command, and then raises the version to the floor. */
 void contract_model_set_rules(struct contract_model *model, uint32_t version);
 /* Likewise, but never lowers the version. A leader that has not yet replayed its log may propose an older one. */
 void contract_model_raise_rules(struct contract_model *model, uint32_t version);
@@ -470,8 +472,7 @@ uint64_t contract_model_own_slots(const struct contract_model *model, const char
 
 /* ---- instants ---- */
 
-/* An ISO 8601 instant with an offset, as Unix seconds and nanoseconds. Feature versions before 4 accept only RFC
- * 3339, so tests of those versions must not use another notation. */
+/* An ISO 8601 instant with an offset, as Unix seconds and nanoseconds. */
 struct contract_instant {
     bool is_valid;
     int64_t s;

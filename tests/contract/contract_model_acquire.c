@@ -28,7 +28,7 @@ struct contract_policy model_policy_in_force(const struct contract_model *model,
     if (policy != nullptr) {
         return *policy;
     }
-    return (struct contract_policy){.margin_ms = model_is_notifier(model, schedule) ? 0 : DEFAULT_MARGIN_MS,
+    return (struct contract_policy){.margin_ms = model_is_notifier(schedule) ? 0 : DEFAULT_MARGIN_MS,
                                     .max_ttl_ms = LONGEST_TTL_MS,
                                     .slots = 1,
                                     .max_attempts = 1};
@@ -78,7 +78,7 @@ enum stopped_by { BY_FREEZES = 1, BY_DRAINS = 2 };
 static const char *refuse_frozen(const struct contract_model *model, const struct contract_command *command,
                                  unsigned stopped_by, struct contract_answer *answer)
 {
-    if (model_is_notifier(model, model_schedule((struct contract_model *)model, command->name))) {
+    if (model_is_notifier(model_schedule((struct contract_model *)model, command->name))) {
         return nullptr;
     }
     const struct contract_freeze *freeze =
@@ -119,8 +119,8 @@ bool model_ttl_suits_holder(uint64_t ttl_ms, uint64_t own_estimate_ms, uint64_t 
 
 /* Works out the TTL and checks it. Like all refuse_ functions, returns the code of the refusal, or NULL if there is
  * none. */
-static const char *refuse_ttl(const struct contract_model *model, const struct contract_body *body, bool is_limited,
-                              struct terms *terms, struct contract_answer *answer)
+static const char *refuse_ttl(const struct contract_body *body, bool is_limited, struct terms *terms,
+                              struct contract_answer *answer)
 {
     if (body->is_endless && !is_limited) {
         return nullptr;
@@ -137,7 +137,7 @@ static const char *refuse_ttl(const struct contract_model *model, const struct c
     terms->ttl_ms = body->has_ttl ? body->ttl_ms : minimum_ms;
     terms->ttl_ms = is_limited ? model_notifier_ttl_ms(terms->ttl_ms, minimum_ms) : terms->ttl_ms;
     terms->own_estimate_ms = body->has_estimate && !is_limited ? body->estimate_ms : 0;
-    if (model->rules >= 12 && terms->ttl_ms < minimum_ms && minimum_ms <= terms->policy.max_ttl_ms &&
+    if (terms->ttl_ms < minimum_ms && minimum_ms <= terms->policy.max_ttl_ms &&
         model_ttl_suits_holder(terms->ttl_ms, terms->own_estimate_ms, terms->policy.margin_ms)) {
         terms->ttl_ms = minimum_ms;
     }
@@ -212,12 +212,12 @@ static const char *refuse_remembered(struct contract_model *model, struct contra
         return nullptr;
     }
     if (occurrence == nullptr || occurrence->has_succeeded) {
-        answer->notes.is_below_floor = occurrence == nullptr && model->rules >= 4;
-        show_run(schedule, text, occurrence != nullptr && model->rules >= 4, answer);
+        answer->notes.is_below_floor = occurrence == nullptr;
+        show_run(schedule, text, occurrence != nullptr, answer);
         return "occurrence_done";
     }
     if (model_runs_now(schedule, occurrence)) {
-        answer->notes.is_same_occurrence = model->rules >= 4;
+        answer->notes.is_same_occurrence = true;
         return refuse_held(model, schedule->id, answer);
     }
     if (occurrence->is_stopped || occurrence->attempts >= model_attempts_allowed(model, schedule)) {
@@ -354,7 +354,7 @@ static bool must_cool_down(const struct contract_model *model, struct contract_s
     uint64_t retry_ms = 0;
     for (size_t i = 0; i < schedule->n_runs; i++) {
         const struct contract_run *run = &schedule->runs[i];
-        if (model->rules >= 4 && !model_run_counts(run)) {
+        if (!model_run_counts(run)) {
             continue;
         }
         hold_ms = left_of(model, terms->policy.min_hold_ms, run->granted_ms);
@@ -400,7 +400,7 @@ static const char *refuse_unless_skipped(struct contract_model *model, struct te
         return refuse_held(model, turn->command->name, answer);
     }
     if (refusal == nullptr && model_is_rebooting(model, holder) &&
-        !model_is_notifier(model, model_schedule(model, turn->command->name))) {
+        !model_is_notifier(model_schedule(model, turn->command->name))) {
         refusal = model_block(answer, (struct model_obstacle){"reboot", turn->in_force.job, holder});
     }
     if (refusal == nullptr) {
@@ -481,11 +481,11 @@ static void note_occurrence(struct contract_model *model, const struct contract_
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
     struct contract_instant instant = contract_instant_read(text);
-    if (model->rules < 4 || text[0] == '\0') {
+    if (text[0] == '\0') {
         return;
     }
     const struct contract_firing *trigger = model_trigger_named(schedule, text);
-    if (model->rules >= 5 && trigger != nullptr && model_text_equal(code, "done")) {
+    if (trigger != nullptr && model_text_equal(code, "done")) {
         notes->is_rerun = trigger->rerun_of_s != 0;
         notes->planned_s = notes->is_rerun ? trigger->rerun_of_s : trigger->planned_s;
     }
@@ -502,12 +502,12 @@ static void note_occurrence(struct contract_model *model, const struct contract_
     }
 }
 
-static void take_from_range(const struct contract_model *model, struct contract_schedule *schedule,
-                            struct contract_firing *range, const struct contract_facts *facts)
+static void take_from_range(struct contract_schedule *schedule, struct contract_firing *range,
+                            const struct contract_facts *facts)
 {
     struct contract_firing rest = *range;
     model_ledger_remove(schedule, range);
-    bool may_shrink = model->rules < 5 || rest.first_s * 1000 > schedule->timetable.changed_wall_ms;
+    bool may_shrink = rest.first_s * 1000 > schedule->timetable.changed_wall_ms;
     if (may_shrink && facts->instant_s == rest.planned_s && facts->previous_s >= rest.first_s) {
         rest.planned_s = facts->previous_s;
     } else if (may_shrink && facts->instant_s == rest.first_s && facts->next_s <= rest.planned_s) {
@@ -537,7 +537,7 @@ static void record_grant(struct contract_model *model, struct contract_schedule 
             firing.state = "missed";
             firing.reason = range->reason;
             firing.has_host_pause = range->has_host_pause;
-            take_from_range(model, schedule, range, facts);
+            take_from_range(schedule, range, facts);
         } else if (twin != nullptr && !model_firing_is_granted(twin)) {
             firing.state = twin->state;
             firing.reason = twin->reason;
@@ -629,11 +629,10 @@ static const char *reason_of_code(const struct contract_answer *answer, char mes
     return strstr("frozen group_full cooling_down", answer->code) != nullptr ? answer->code : nullptr;
 }
 
-static bool replaces(const struct contract_model *model, const struct contract_schedule *schedule, const char *reason,
-                     const struct contract_firing *firing, const struct contract_notes *notes)
+static bool replaces(const struct contract_schedule *schedule, const char *reason, const struct contract_firing *firing,
+                     const struct contract_notes *notes)
 {
-    if (model_is_skip_in_stage(schedule, reason) ||
-        (model->rules >= 7 && model_text_equal(firing->reason, "rebooting"))) {
+    if (model_is_skip_in_stage(schedule, reason) || model_text_equal(firing->reason, "rebooting")) {
         return !model_text_equal(firing->reason, reason);
     }
     if (model_text_equal(reason, "skipped") && notes->blocked_by == nullptr) {
@@ -661,8 +660,8 @@ static bool rewords(const struct contract_schedule *schedule, const char *reason
            note->firing.trigger == firing->trigger && message[0] != '\0' && !model_text_equal(note->message, message);
 }
 
-/* From feature version 10 on, a paused firing has a message only if its last refusal had one, which is the case for a
- * parent's pause. A newer firing keeps its note. */
+/* A paused firing has a message only if its last refusal had one, which is the case for a parent's pause. A newer
+ * firing keeps its note. */
 static void follow_pause(struct contract_schedule *schedule, const struct contract_firing *firing, const char *message)
 {
     const struct contract_firing *noted = &schedule->timetable.note.firing;
@@ -680,8 +679,8 @@ static bool drain_outlasts_pause(struct contract_model *model, const struct cont
                                  const struct terms *terms, const char *reason, const struct contract_firing *firing)
 {
     bool is_member = schedule->rolling.constraints.job[0] != '\0';
-    if (model->rules < (is_member ? 12 : 10) || !model_text_equal(reason, "drained") ||
-        !model_text_equal(firing->reason, "frozen") || model->wall_ms >= firing->window_end_ms ||
+    if (!model_text_equal(reason, "drained") || !model_text_equal(firing->reason, "frozen") ||
+        model->wall_ms >= firing->window_end_ms ||
         (!is_member && firing->trigger == 0 && schedule->timetable.definition.window_ms == 0)) {
         return false;
     }
@@ -710,35 +709,30 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
             ? nullptr
             : refused_firing(model, schedule, &command->facts, terms->occurrence, &answer->notes);
     bool is_awaited = firing != nullptr && model_firing_is(firing, "open") && firing->attempts == 0 &&
-                      !firing->is_claimed && (model->rules < 5 || !model_ledger_is_over(model, schedule, firing));
+                      !firing->is_claimed && !model_ledger_is_over(model, schedule, firing);
     bool gives_up = is_awaited && command->decline != nullptr && model_is_skip_in_stage(schedule, command->decline) &&
                     model_text_equal(answer->code, "frozen") && answer->notes.blocked_by == nullptr;
-    if (is_awaited && model->rules >= 9) {
+    if (is_awaited) {
         schedule->timetable.idle_since_s = 0;
-    }
-    if (is_awaited && firing->is_given_up != gives_up) {
         firing->is_given_up = gives_up;
-        schedule->timetable.idle_since_s = 0;
     }
     bool is_twin = firing != nullptr && firing != model_ledger_find(schedule, terms->occurrence);
     if (is_awaited && !is_twin && drain_outlasts_pause(model, schedule, terms, reason, firing)) {
         firing->reason = reason;
     }
     if (is_awaited &&
-        (replaces(model, schedule, reason, firing, &answer->notes) || rewords(schedule, reason, firing, message))) {
+        (replaces(schedule, reason, firing, &answer->notes) || rewords(schedule, reason, firing, message))) {
         const struct contract_freeze *pause = model_freeze_of(model, command->name);
-        firing->is_paused_later = model->rules >= 11 && model_text_equal(reason, "frozen") && pause != nullptr &&
-                                  pause->created_wall_ms / 1000 > firing->planned_s;
+        firing->is_paused_later =
+            model_text_equal(reason, "frozen") && pause != nullptr && pause->created_wall_ms / 1000 > firing->planned_s;
         firing->reason = reason;
         model_ledger_explain(schedule, firing, message);
         model->counts.refusals_drained += model_text_equal(reason, "drained");
-        schedule->timetable.idle_since_s = 0;
         if (model_ledger_skip_closes(schedule, firing) && model_text_equal(answer->notes.blocked_by, "declined")) {
             model_ledger_enter(model, schedule, firing, "missed");
         }
     }
-    if (is_awaited && model->rules >= 10 && model_text_equal(reason, "frozen") &&
-        model_text_equal(firing->reason, reason)) {
+    if (is_awaited && model_text_equal(reason, "frozen") && model_text_equal(firing->reason, reason)) {
         follow_pause(schedule, firing, message);
         firing->has_host_pause = model_has_host_pause(model, schedule);
     }
@@ -789,7 +783,7 @@ static void grant(struct contract_model *model, const struct contract_command *c
                                  .ttl_ms = terms->ttl_ms,
                                  .granted_ttl_ms = terms->ttl_ms,
                                  .estimate_ms = terms->estimate_ms,
-                                 .own_estimate_ms = model->rules >= 12 ? terms->own_estimate_ms : terms->estimate_ms,
+                                 .own_estimate_ms = terms->own_estimate_ms,
                                  .margin_ms = terms->policy.margin_ms,
                                  .max_ttl_ms = terms->policy.max_ttl_ms,
                                  .acquired_wall_ms = model->wall_ms,
@@ -807,7 +801,7 @@ static void grant(struct contract_model *model, const struct contract_command *c
     run->may_overlap = command->may_overlap;
     run->is_enforced = terms->is_named && !command->body.wants_firing;
     run->is_unconfirmed = command->is_provisional;
-    run->is_scripted = model->rules >= 11 && !command->is_provisional;
+    run->is_scripted = !command->is_provisional;
     if (run->is_unconfirmed && terms->ttl_ms > PROVISIONAL_MS) {
         run->deadline_ms = model->now_ms + PROVISIONAL_MS;
     }
@@ -830,14 +824,14 @@ static const char *refuse_asked(struct contract_model *model, struct contract_sc
                                 struct contract_answer *answer)
 {
     const char *asked = command->body.occurrence;
-    if (model->rules >= 5 && is_enforced(schedule) && is_ahead(asked, model->wall_ms)) {
+    if (is_enforced(schedule) && is_ahead(asked, model->wall_ms)) {
         answer->notes.is_ahead = model->wall_is_agreed;
         answer->notes.next_s = model->wall_is_agreed ? schedule->timetable.next_s : 0;
         return model->wall_is_agreed ? "outside_window" : "not_ready";
     }
     const struct contract_facts *facts = &command->facts;
     if (asked[0] != '\0' && facts->rule != 0) {
-        bool was_to_be_kept_out = model->rules >= 12 && facts->stray_s != 0; /* when the leader added the facts */
+        bool was_to_be_kept_out = facts->stray_s != 0; /* when the leader added the facts */
         bool is_in_force = schedule != nullptr && facts->rule == schedule->timetable.definition.rule;
         if ((terms->is_outdated || was_to_be_kept_out) && !is_in_force) {
             return "not_ready";
@@ -866,12 +860,12 @@ static const char *refuse_firing(struct contract_model *model, struct contract_s
                            : refuse_asked(model, schedule, command, terms, answer);
 }
 
-/* Since feature version 12, the first refusal for the TTL marks the firing that the host could otherwise have had. */
+/* The first refusal for the TTL marks the firing that the host could otherwise have had. */
 static void record_ttl_refusal(struct contract_model *model, const struct contract_command *command, struct terms terms,
                                struct contract_answer answer)
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
-    if (model->rules < 12 || schedule == nullptr || !schedule->has_timetable ||
+    if (schedule == nullptr || !schedule->has_timetable ||
         refuse_firing(model, schedule, command, &terms, &answer) != nullptr || terms.occurrence[0] == '\0') {
         return;
     }
@@ -907,7 +901,7 @@ static const char *decide(struct contract_model *model, const struct contract_co
         answer->field = "holder";
         return "invalid_field";
     }
-    if (model->rules >= 11 && schedule != nullptr && command->has_stage && terms->turn.report.epoch == 0 &&
+    if (schedule != nullptr && command->has_stage && terms->turn.report.epoch == 0 &&
         schedule->rolling.constraints.staging == CONTRACT_STAGE_REPORTED) {
         terms->turn.report = (struct contract_stage_report){.epoch = 1, .stage = command->stage};
     }
@@ -916,7 +910,7 @@ static const char *decide(struct contract_model *model, const struct contract_co
         answer->field = "release";
         return "invalid_field";
     }
-    const char *refusal = refuse_ttl(model, &command->body, model_limits_ttl(model, schedule), terms, answer);
+    const char *refusal = refuse_ttl(&command->body, model_limits_ttl(schedule), terms, answer);
     if (refusal == nullptr) {
         refusal = refuse_firing(model, schedule, command, terms, answer);
     }
@@ -942,7 +936,7 @@ static void answer_outdated(struct contract_model *model, const char *id, struct
         }
     }
     model->counts.enforced_refusals += is_enforced(schedule);
-    model->counts.second_runs_refused += model->rules >= 12 && !is_enforced(schedule);
+    model->counts.second_runs_refused += !is_enforced(schedule);
 }
 
 void model_acquire(struct contract_model *model, const struct contract_command *command, struct contract_answer *answer)

@@ -51,12 +51,11 @@ void contract_model_renew(struct contract_model *model, const struct contract_re
     uint64_t passed_ms = model->now_ms - run->granted_ms;
     uint64_t left_ms = passed_ms < run->estimate_ms ? run->estimate_ms - passed_ms : 0;
     uint64_t ttl_ms = renewal->has_ttl ? renewal->ttl_ms : run->granted_ttl_ms;
-    if (model_limits_ttl(model, schedule)) {
+    if (model_limits_ttl(schedule)) {
         ttl_ms = model_notifier_ttl_ms(ttl_ms, run->estimate_ms + run->margin_ms);
     }
     uint64_t own_left_ms = passed_ms < run->own_estimate_ms ? run->own_estimate_ms - passed_ms : 0;
-    if (model->rules >= 12 && ttl_ms < left_ms + run->margin_ms &&
-        model_ttl_suits_holder(ttl_ms, own_left_ms, run->margin_ms)) {
+    if (ttl_ms < left_ms + run->margin_ms && model_ttl_suits_holder(ttl_ms, own_left_ms, run->margin_ms)) {
         ttl_ms = left_ms + run->margin_ms;
     }
     bool had_reboot = run->has_reboot;
@@ -74,7 +73,7 @@ void contract_model_renew(struct contract_model *model, const struct contract_re
         }
         bool confirms = run->is_unconfirmed;
         run->is_unconfirmed = false;
-        if (model->rules < 4 || run->deadline_ms - model->now_ms <= ttl_ms) {
+        if (run->deadline_ms - model->now_ms <= ttl_ms) {
             run->ttl_ms = ttl_ms;
             run->deadline_ms = model->now_ms + ttl_ms;
         } else if (confirms) {
@@ -98,7 +97,7 @@ static void recount(struct contract_model *model, struct contract_schedule *sche
                     bool counted)
 {
     struct contract_occurrence *occurrence = model_occurrence(schedule, run->body.occurrence);
-    if (model->rules < 4 || occurrence == nullptr) {
+    if (occurrence == nullptr) {
         return;
     }
     if (model_run_counts(run) && (!counted || occurrence->attempts == 0)) {
@@ -187,8 +186,8 @@ static void abandon_joined(struct contract_model *model, struct contract_schedul
     }
 }
 
-/* Marks the occurrence as done by the run with `token`. If it has been granted again since, it stays open before
- * feature version 4. From version 4 on it is closed, and the later grant is abandoned unless it is confirmed. */
+/* Marks the occurrence as done by the run with `token`. If it has been granted again since, the later grant is
+ * abandoned unless it is confirmed. */
 static void close_occurrence(struct contract_model *model, struct contract_schedule *schedule,
                              struct contract_occurrence *occurrence, uint64_t token)
 {
@@ -196,7 +195,7 @@ static void close_occurrence(struct contract_model *model, struct contract_sched
         return;
     }
     model->counts.outdated_successes += occurrence->run_token != token;
-    occurrence->has_succeeded = occurrence->has_succeeded || model->rules >= 4 || occurrence->run_token == token;
+    occurrence->has_succeeded = true;
     abandon_unconfirmed(model, schedule, model_run(schedule, occurrence->run_token));
 }
 
@@ -240,16 +239,15 @@ static void release_slot(struct contract_model *model, struct contract_schedule 
 }
 
 /* Whether a late outcome is stored for a run that has already lost its slot. */
-static bool is_kept_late(const struct contract_model *model, const struct contract_run *run,
-                         enum contract_result outcome)
+static bool is_kept_late(const struct contract_run *run, enum contract_result outcome)
 {
     if (contract_run_is_unreported(run)) {
         return outcome != CONTRACT_ENDED;
     }
     if (model_closes(outcome)) {
-        return model->rules >= 4 ? !model_closes(run->late_outcome) : run->late_outcome == CONTRACT_NOTHING;
+        return !model_closes(run->late_outcome);
     }
-    return model->rules >= 4 && run->late_outcome == CONTRACT_NOTHING && !run->is_unconfirmed;
+    return run->late_outcome == CONTRACT_NOTHING && !run->is_unconfirmed;
 }
 
 /* Applies the effects of a recorded outcome, timely or late, on the last success, halts, the occurrence and the
@@ -274,7 +272,7 @@ static void conclude(struct contract_model *model, struct contract_schedule *sch
 static void report_unkept(struct contract_model *model, struct contract_schedule *schedule,
                           const struct contract_command *command)
 {
-    for (size_t i = 0; schedule != nullptr && model->rules > 1 && i < schedule->n_occurrences; i++) {
+    for (size_t i = 0; schedule != nullptr && i < schedule->n_occurrences; i++) {
         struct contract_occurrence *occurrence = &schedule->occurrences[i];
         if (occurrence->run_token == command->token && !occurrence->has_succeeded && occurrence->attempts > 0) {
             occurrence->has_succeeded = true;
@@ -329,7 +327,7 @@ void model_release(struct contract_model *model, const struct contract_command *
         conclude(model, schedule, run, outcome);
         model_trim(model, schedule, run->token);
     } else {
-        if (is_kept_late(model, run, outcome)) {
+        if (is_kept_late(run, outcome)) {
             run->report = command->report;
             record_late(model, schedule, run, outcome);
             model_text(model_tell_run(model, CONTRACT_EVENT_RELEASED, run)->group, "");
@@ -600,7 +598,7 @@ void contract_model_apply(struct contract_model *model, const struct contract_co
     model_begin_answer(answer);
     switch (command->kind) {
     case CONTRACT_LEADER:
-        model->downtime.has_new_leader = model->rules >= 4;
+        model->downtime.has_new_leader = model->rules >= CONTRACT_RULES_FLOOR;
         model_measure_downtime(model);
         break;
     case CONTRACT_NOOP:

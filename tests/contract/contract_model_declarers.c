@@ -105,7 +105,7 @@ static void remove_declarer(struct contract_timetable *timetable, struct contrac
     memmove(declarer, declarer + 1, behind * sizeof *declarer);
 }
 
-/* ---- outdated hosts, a rule of feature version 11 alone ---- */
+/* ---- outdated hosts ---- */
 
 static bool has_definition(const struct contract_declarer *declarer, const struct contract_definition *definition)
 {
@@ -113,85 +113,15 @@ static bool has_definition(const struct contract_declarer *declarer, const struc
            model_differ_only_in_marker(&declarer->definition, definition);
 }
 
-/* Whether a host declares other times than those in force, for a job to which the rule about outdated hosts applies. */
-static bool has_other_times(const struct contract_model *model, const struct contract_schedule *schedule,
-                            const struct contract_command *command)
+bool model_is_outdated(const struct contract_model *model, const struct contract_command *command)
 {
-    return model->rules == 11 && schedule != nullptr && schedule->has_timetable &&
-           !schedule->timetable.definition.is_enforced && schedule->rolling.constraints.job[0] == '\0' &&
-           command->body.holder[0] != '\0' && !command->declaration.is_admin &&
-           !model_have_same_times(&command->declaration.definition, &schedule->timetable.definition);
-}
-
-/* Whether the definition is the host's last one or, if the host isn't listed, that of any declarer. */
-static bool has_sent_before(const struct contract_timetable *timetable, const struct contract_command *command,
-                            bool counts_deferred)
-{
-    bool by_any = false;
-    for (size_t i = 0; i < timetable->n_declarers; i++) {
-        const struct contract_declarer *declarer = &timetable->declarers[i];
-        bool has_sent =
-            has_definition(declarer, &command->declaration.definition) && (counts_deferred || !declarer->has_deferred);
-        if (model_text_equal(declarer->name, command->body.holder)) {
-            return has_sent;
-        }
-        by_any = by_any || has_sent;
-    }
-    return by_any;
-}
-
-/* Replays the history of the timetable in force, oldest first. */
-static bool is_served(const struct contract_model *model, const struct contract_schedule *schedule)
-{
-    const struct contract_timetable *timetable = &schedule->timetable;
-    bool served = false;
-    int64_t set_wall_ms = INT64_MIN;
-    for (size_t i = 0; i < timetable->n_declarers; i++) {
-        const struct contract_declarer *declarer = &timetable->declarers[i];
-        if (agrees(timetable, declarer) && declarer->name[0] == '\0') {
-            set_wall_ms = declarer->seen_wall_ms;
-        }
-        served |= agrees(timetable, declarer) && declarer->is_agent && is_active(model, schedule, declarer);
-    }
-    served |= set_wall_ms >= timetable->changed_wall_ms;
-    for (size_t i = schedule->n_firings; i > 0; i--) {
-        const struct contract_firing *firing = &schedule->firings[i - 1];
-        int64_t planned_ms = firing->planned_s * 1000;
-        bool is_current = planned_ms > timetable->changed_wall_ms || firing->planned_s == timetable->changed_firing_s ||
-                          (firing->attempts > 0 && firing->started_wall_ms >= timetable->changed_wall_ms);
-        if (!is_current || !model_firing_is_planned(firing)) {
-            continue;
-        }
-        if (model_firing_is_granted(firing)) {
-            served = true;
-        } else if (!model_text_equal(firing->reason, "nobody_asked") &&
-                   !model_text_equal(firing->reason, "could_not_start")) {
-            continue;
-        } else if (model_firing_is_closed(firing) || model->wall_ms - planned_ms >= 15 * 60000) {
-            served = set_wall_ms >= planned_ms;
-        }
-    }
-    bool repeats =
-        strncmp(timetable->definition.cron, "@manual", 7) != 0 && strncmp(timetable->definition.cron, "@at ", 4) != 0;
-    return served && repeats && !model_is_orphaned(timetable);
-}
-
-bool model_is_outdated(const struct contract_model *model, const struct contract_schedule *schedule,
-                       const struct contract_command *command)
-{
-    if (model->rules >= 12) {
-        return contract_model_verdict(model, command) == CONTRACT_REFUSED;
-    }
-    return has_other_times(model, schedule, command) &&
-           has_sent_before(&schedule->timetable, command, command->declaration.keeps_existing) &&
-           is_served(model, schedule);
+    return contract_model_verdict(model, command) == CONTRACT_REFUSED;
 }
 
 static int64_t stray_of(const struct contract_model *model, const struct contract_schedule *schedule,
                         const struct contract_command *command)
 {
-    bool applies =
-        model_is_outdated(model, schedule, command) && command->facts.rule == schedule->timetable.definition.rule;
+    bool applies = model_is_outdated(model, command) && command->facts.rule == schedule->timetable.definition.rule;
     return applies ? command->facts.stray_s : 0;
 }
 
@@ -224,7 +154,7 @@ static bool unlist(struct contract_model *model, struct contract_timetable *time
 {
     const struct contract_unlisted *known = find_unlisted(timetable, declarer->name);
     int64_t day = declarer->seen_wall_ms / DAY_MS;
-    if (model->rules < 5 || declarer->is_agent || (known != nullptr && known->day >= day)) {
+    if (declarer->is_agent || (known != nullptr && known->day >= day)) {
         return false;
     }
     drop_unlisted(timetable, declarer->name);
@@ -242,11 +172,10 @@ static bool was_unseen_for_a_day(const struct contract_model *model, const struc
     return llabs(model->wall_ms - declarer->seen_wall_ms) >= DAY_MS;
 }
 
-static struct contract_declarer *longest_unseen(const struct contract_model *model,
-                                                struct contract_timetable *timetable,
+static struct contract_declarer *longest_unseen(struct contract_timetable *timetable,
                                                 const struct contract_declarer *comer)
 {
-    bool spares_last = model->rules >= 5 && !agrees(timetable, comer) && count_agreeing(timetable) == 1;
+    bool spares_last = !agrees(timetable, comer) && count_agreeing(timetable) == 1;
     struct contract_declarer *oldest = nullptr;
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         struct contract_declarer *declarer = &timetable->declarers[i];
@@ -265,7 +194,7 @@ static struct contract_declarer *make_place(struct contract_model *model, struct
     if (timetable->n_declarers < CONTRACT_DECLARERS) {
         return &timetable->declarers[timetable->n_declarers++];
     }
-    struct contract_declarer *oldest = longest_unseen(model, timetable, comer);
+    struct contract_declarer *oldest = longest_unseen(timetable, comer);
     if (!is_author && !comer->is_outdated && !was_unseen_for_a_day(model, oldest)) {
         return nullptr;
     }
@@ -300,8 +229,7 @@ static enum model_news write_declarer(struct contract_model *model, struct contr
     bool is_known =
         entry != nullptr && model_say_the_same(&entry->definition, &comer->definition) && !entry->is_superseded;
     if (is_known && !entry->is_former && !was_unseen_for_a_day(model, entry) && entry->is_agent == comer->is_agent &&
-        entry->is_outdated == comer->is_outdated && entry->has_deferred == comer->has_deferred &&
-        !(is_author && model->rules >= 11)) {
+        entry->is_outdated == comer->is_outdated && !is_author) {
         return NEWS_NONE;
     }
     entry = entry != nullptr ? entry : make_place(model, timetable, comer, is_author);
@@ -352,16 +280,14 @@ enum model_news model_record_declarer(struct contract_model *model, struct contr
     if (declared.is_kept_out) {
         comer.is_outdated = stray_of(model, schedule, command) != 0 ||
                             (entry != nullptr && entry->is_outdated && has_definition(entry, &comer.definition));
-        comer.has_deferred = command->declaration.keeps_existing && has_other_times(model, schedule, command) &&
-                             !has_sent_before(timetable, command, false);
     }
-    bool is_author = declared.is_in_force && model->rules >= 5;
+    bool is_author = declared.is_in_force;
     if (is_author && (entry == nullptr || !model_say_the_same(&entry->definition, &comer.definition))) {
         supersede_others(model, timetable);
     }
     size_t most_bytes = model_bytes_of_declarers(timetable) + declared.freed_bytes;
     enum model_news least_news = NEWS_NONE;
-    if (model->rules >= 11 && comer.is_agent && !timetable->has_had_agent) {
+    if (comer.is_agent && !timetable->has_had_agent) {
         meet_first_agent(timetable);
         least_news = NEWS_SEEN;
     }
@@ -397,7 +323,7 @@ bool model_others_state_otherwise(const struct contract_model *model, const stru
                                   const struct contract_command *command)
 {
     const struct model_statement own = model_statement_of(&command->constraints);
-    bool only_agents = model->rules >= 6 && model_is_agent(model, schedule->id, command->body.holder);
+    bool only_agents = model_is_agent(model, schedule->id, command->body.holder);
     for (size_t i = 0; i < schedule->timetable.n_declarers; i++) {
         const struct contract_declarer *other = &schedule->timetable.declarers[i];
         if (!model_text_equal(other->name, command->body.holder) && other->statement.text[0] != '\0' &&

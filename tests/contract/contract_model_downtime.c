@@ -21,7 +21,7 @@ int64_t model_estimated_wall_ms(const struct contract_model *model)
     const struct contract_downtime *downtime = &model->downtime;
     int64_t advanced_ms = downtime->anchor_wall_ms + (int64_t)(model->now_ms - downtime->anchor_ms);
     bool is_behind = !model->wall_is_agreed && downtime->has_anchor && model->wall_ms < advanced_ms;
-    return model->rules >= 5 && is_behind ? advanced_ms : model->wall_ms;
+    return is_behind ? advanced_ms : model->wall_ms;
 }
 
 void model_measure_downtime(struct contract_model *model)

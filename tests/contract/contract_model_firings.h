@@ -183,9 +183,9 @@ struct contract_notes {
     bool is_rerun;
 };
 
-/* What becomes of an acquire that declares other times than those in force, from feature version 12 on. */
+/* What becomes of an acquire that declares other times than those in force. */
 enum contract_verdict {
-    CONTRACT_EXEMPT,    /* it is judged as before feature version 11, as are all other commands */
+    CONTRACT_EXEMPT,    /* it is judged like all other commands */
     CONTRACT_WINS,      /* its times come into force */
     CONTRACT_REFUSED,   /* it doesn't get its own firing */
     CONTRACT_STANDS_IN, /* it may have its own firing, because the latest one of the enforced timetable was left out */

@@ -318,7 +318,7 @@ void model_heartbeat(struct contract_model *model, const struct contract_command
             return;
         }
     }
-    bool is_failed_start = model->rules >= 7 && agent != nullptr && meant.keeps_report && meant.is_stopping;
+    bool is_failed_start = agent != nullptr && meant.keeps_report && meant.is_stopping;
     agent = agent != nullptr ? agent : add_agent(model, command->name, presence->agent);
     const char *state = presence->is_stopping ? "stopped" : "up";
     bool is_news = refusal == nullptr && !is_same_report(&agent->report, &presence->report);
@@ -419,7 +419,7 @@ void model_agent_timeout(struct contract_model *model, const struct contract_com
         model->counts.agents_down++;
     } else if (agent != nullptr && !is_up && presence->forgets &&
                model->wall_ms - agent->since_wall_ms >= (int64_t)agent->report.forget_after_ms) {
-        forget_agent(model, agent, model->rules >= 7 && agent->report.forget_after_ms >= CONTRACT_DAY_MS);
+        forget_agent(model, agent, agent->report.forget_after_ms >= CONTRACT_DAY_MS);
     } else {
         answer->repeated = true;
     }
@@ -509,7 +509,7 @@ void model_forget_host(struct contract_model *model, const struct contract_comma
     for (size_t i = 0; i < model->n_agents;) {
         struct contract_agent *agent = &model->agents[i];
         if (model_text_equal(agent->host, command->name) && !model_agent_is(agent, "up")) {
-            answer->fleet.has_more = model->rules >= 6 && answer->fleet.n_forgotten == 1;
+            answer->fleet.has_more = answer->fleet.n_forgotten == 1;
             if (answer->fleet.has_more) {
                 return;
             }
@@ -531,36 +531,33 @@ void model_forget_host(struct contract_model *model, const struct contract_comma
 
 /* ---- notifiers ---- */
 
-bool model_is_notifier(const struct contract_model *model, const struct contract_schedule *schedule)
+bool model_is_notifier(const struct contract_schedule *schedule)
 {
     if (schedule == nullptr || !schedule->is_notifier || schedule->has_timetable) {
         return false;
     }
-    return model->rules < 6 || (schedule->rolling.constraints.job[0] == '\0' &&
-                                (!schedule->has_policy ||
-                                 (schedule->notifier_state[0] != '\0' && schedule->policy.expected_every_ms == 0)));
+    return schedule->rolling.constraints.job[0] == '\0' &&
+           (!schedule->has_policy || (schedule->notifier_state[0] != '\0' && schedule->policy.expected_every_ms == 0));
 }
 
-static bool has_notifier_state(const struct contract_model *model, const struct contract_schedule *schedule)
+static bool has_notifier_state(const struct contract_schedule *schedule)
 {
-    return model_is_notifier(model, schedule) ||
+    return model_is_notifier(schedule) ||
            (schedule != nullptr && !schedule->has_timetable && schedule->notifier_state[0] != '\0');
 }
 
-bool model_limits_ttl(const struct contract_model *model, const struct contract_schedule *schedule)
+bool model_limits_ttl(const struct contract_schedule *schedule)
 {
-    return model->rules >= 6 && schedule != nullptr &&
-           (model_is_notifier(model, schedule) || schedule->notifier_state[0] != '\0');
+    return schedule != nullptr && (model_is_notifier(schedule) || schedule->notifier_state[0] != '\0');
 }
 
 static bool is_name_of_job(const struct contract_model *model, const struct contract_schedule *schedule, const char *id)
 {
-    if (model->rules >= 6 && model_schedules_of(model, id).n > (schedule != nullptr ? 1u : 0u)) {
+    if (model_schedules_of(model, id).n > (schedule != nullptr ? 1u : 0u)) {
         return true;
     }
-    return schedule != nullptr &&
-           (schedule->has_timetable || schedule->n_runs > 0 || schedule->n_firings > 0 ||
-            (model->rules >= 6 && (schedule->has_policy || schedule->rolling.constraints.job[0] != '\0')));
+    return schedule != nullptr && (schedule->has_timetable || schedule->n_runs > 0 || schedule->n_firings > 0 ||
+                                   schedule->has_policy || schedule->rolling.constraints.job[0] != '\0');
 }
 
 uint64_t model_notifier_ttl_ms(uint64_t asked_ms, uint64_t minimum_ms)
@@ -575,7 +572,7 @@ static void store_state(const struct contract_model *model, struct contract_sche
                         const struct contract_command *command, struct contract_answer *answer)
 {
     const struct contract_run *run = model_run(schedule, command->token);
-    if (run == nullptr || !run->has_slot || !has_notifier_state(model, schedule)) {
+    if (run == nullptr || !run->has_slot || !has_notifier_state(schedule)) {
         answer->code = "lock_lost";
     } else if (command->body.holder[0] != '\0' && !model_text_equal(command->body.holder, run->body.holder)) {
         answer->code = "forbidden";
@@ -592,7 +589,7 @@ void model_put_notifier(struct contract_model *model, const struct contract_comm
     struct contract_schedule *schedule = model_schedule(model, command->name);
     if (command->token != 0) {
         store_state(model, schedule, command, answer);
-    } else if (has_notifier_state(model, schedule)) {
+    } else if (has_notifier_state(schedule)) {
         answer->repeated = true;
     } else if (is_name_of_job(model, schedule, command->name)) {
         answer->code = "name_in_use";
@@ -670,5 +667,5 @@ bool contract_model_drain(const struct contract_model *model, const char *host, 
 const char *contract_model_notifier(const struct contract_model *model, const char *id)
 {
     const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, id);
-    return has_notifier_state(model, schedule) ? schedule->notifier_state : nullptr;
+    return has_notifier_state(schedule) ? schedule->notifier_state : nullptr;
 }

@@ -1,4 +1,4 @@
-/* contract_model_fleet: the model's agents, drains and notifiers, from feature version 5 on. Part of contract_model.h. */
+/* contract_model_fleet: the model's agents, drains and notifiers. Part of contract_model.h. */
 #ifndef BATON_TESTS_CONTRACT_MODEL_FLEET_H
 #define BATON_TESTS_CONTRACT_MODEL_FLEET_H
 
@@ -15,7 +15,7 @@ struct contract_agent_report {
     uint64_t forget_after_ms;
     char jobs[CONTRACT_TEXT]; /* ids in ascending order, each followed by '\n' */
     char cannot_start[CONTRACT_TEXT];
-    /* From feature version 6 on; "" and 0: none. */
+    /* In the next three, "" and 0 mean none. */
     char definitions[CONTRACT_TEXT];
     char rejection[CONTRACT_TEXT];
     uint64_t instance;

@@ -50,7 +50,7 @@ static void add_absent(const struct contract_model *model, struct causes *causes
 
 bool contract_model_continues(const struct contract_model *model, const struct contract_constraints *in_force)
 {
-    return model->rules >= 7 && !in_force->halts && model_members(model, in_force->job).n > 0;
+    return !in_force->halts && model_members(model, in_force->job).n > 0;
 }
 
 size_t model_count_out(const struct contract_model *model, const struct contract_constraints *in_force,
@@ -85,14 +85,14 @@ static struct causes causes_in_job(const struct contract_model *model, const str
     return causes;
 }
 
-/* Whether the schedule's failure or absence can halt the turn's group. From feature version 6 on, it must belong to
- * another job, and that job must itself be halted. */
+/* Whether the schedule's failure or absence can halt the turn's group. It must belong to another job, and that job must
+ * itself be halted. */
 static bool reaches_group(const struct contract_model *model, const struct contract_schedule *schedule,
                           const struct model_turn *turn)
 {
     const struct contract_constraints other = contract_model_in_force(model, model_job_of(model, schedule->id));
-    return model->rules < 6 || (!is_of_job(schedule, turn->in_force.job) &&
-                                model_count_out(model, &other, turn->command->body.holder) > other.max_failures);
+    return !is_of_job(schedule, turn->in_force.job) &&
+           model_count_out(model, &other, turn->command->body.holder) > other.max_failures;
 }
 
 static struct causes causes_in_group(const struct contract_model *model, const struct model_turn *turn)
@@ -115,15 +115,14 @@ static struct causes causes_in_group(const struct contract_model *model, const s
     return causes;
 }
 
-/* Returns the refusal for these causes, or NULL. A host that has failed may retry, except that before feature
- * version 6 an absent host blocks it too. */
+/* Returns the refusal for these causes, or NULL. A host that has failed may retry. */
 static const char *refuse_for(const struct contract_model *model, struct causes causes, struct contract_answer *answer)
 {
     if (causes.failed != nullptr && !causes.has_holder_failed) {
         return model_block(answer, (struct model_obstacle){"halt", model_job_of(model, causes.failed->id),
                                                            causes.failed->rolling.halt.holder});
     }
-    if (causes.absent != nullptr && (!causes.has_holder_failed || model->rules < 6)) {
+    if (causes.absent != nullptr && !causes.has_holder_failed) {
         return model_block(answer, (struct model_obstacle){"host_down", model_job_of(model, causes.absent->id),
                                                            model_host_of(causes.absent)});
     }

@@ -236,7 +236,7 @@ void model_ledger_enter(struct contract_model *model, struct contract_schedule *
                         struct contract_firing *firing, const char *state)
 {
     struct contract_timetable *timetable = &schedule->timetable;
-    firing->was_missed = model->rules >= 5 && (firing->was_missed || model_firing_is(firing, "missed"));
+    firing->was_missed = firing->was_missed || model_firing_is(firing, "missed");
     bool is_news = !model_firing_is(firing, state) && !(firing->was_missed && model_text_equal(state, "missed"));
     firing->state = state;
     firing->has_moved = true;
@@ -322,8 +322,8 @@ static bool is_any(const struct contract_run *run)
     return true;
 }
 
-/* Returns the new reason for a record that has a miss's reason, although its newest run was granted in time. Applies
- * from feature version 5 on. `run` is NULL if that run is no longer kept. */
+/* Returns the new reason for a record that has a miss's reason, although its newest run was granted in time. `run` is
+ * NULL if that run is no longer kept. */
 static const char *reason_after(const struct contract_firing *firing, const struct contract_run *run)
 {
     if (run != nullptr && (run->report.has_exit_code || run->report.message[0] != '\0')) {
@@ -386,7 +386,7 @@ static void settle_unattempted(struct contract_model *model, struct contract_sch
     } else if (has_declined && !is_miss(firing->reason)) {
         record_decline(schedule, firing, &newest->report);
         is_missed |= model_ledger_skip_closes(schedule, firing);
-    } else if (model->rules < 5 || !is_miss(firing->reason)) {
+    } else if (!is_miss(firing->reason)) {
         firing->reason = "could_not_start";
     } else if (was_missed || (newest != nullptr && newest->acquired_wall_ms >= firing->window_end_ms)) {
         is_missed = was_missed || !schedule->has_timetable;
@@ -466,7 +466,7 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
         firing->is_claimed = true;
         firing->is_given_up = false;
     } else if (running != nullptr) {
-        firing->reason = model->rules >= 5 && is_miss(firing->reason) ? firing->reason : nullptr;
+        firing->reason = is_miss(firing->reason) ? firing->reason : nullptr;
         attribute(firing, running);
         model_ledger_enter(model, schedule, firing, "running");
     } else if (firing->attempts > 0) {

@@ -79,14 +79,14 @@ bool model_is_drained_member(const struct contract_model *model, const struct co
     return schedule->rolling.is_member && model_drain(model, model_host_of(schedule)) != nullptr;
 }
 
-/* Before feature version 6, only an agent that is down makes its member absent, not one that stopped cleanly. */
+/* An agent that has stopped cleanly makes its member absent, like one that is down. */
 bool model_is_absent(const struct contract_model *model, const struct contract_schedule *member)
 {
     if (!member->rolling.is_member) {
         return false;
     }
     const char *host = model_host_of(member);
-    const struct agent_filter missed = {.job = member->id, .host = host, .state = model->rules >= 6 ? nullptr : "down"};
+    const struct agent_filter missed = {.job = member->id, .host = host};
     return model_count_agents(model, missed) > 0 && !model_is_agent(model, member->id, host) &&
            model_drain(model, host) == nullptr && !model_is_rebooting(model, host);
 }
@@ -137,12 +137,12 @@ static bool has_agent(const struct contract_model *model, const struct contract_
     return model_count_agents(model, (struct agent_filter){.job = member->id, .host = model_host_of(member)}) > 0;
 }
 
-/* Whether an undrained member of the job has an agent that is up (from feature version 6 on). If so, the group and
- * parents of a member without an agent don't apply to the other members. */
+/* Whether an undrained member of the job has an agent that is up. If so, the group and parents of a member without an
+ * agent don't apply to the other members. */
 static bool is_run_by_agents(const struct contract_model *model, const char *job)
 {
     const struct model_schedules members = model_members(model, job);
-    for (size_t i = 0; i < members.n && model->rules >= 6; i++) {
+    for (size_t i = 0; i < members.n; i++) {
         const struct contract_schedule *member = members.at[i];
         if (model_is_agent(model, member->id, model_host_of(member)) && !model_is_drained_member(model, member)) {
             return true;
@@ -300,7 +300,7 @@ bool model_is_private(const struct contract_model *model, const struct contract_
 {
     const struct contract_rolling stored = contract_model_rolling(model, command->name);
     bool joins = command->constraints.job[0] != '\0' && (!stored.is_member || stored.is_placeholder);
-    if (model->rules < 6 || joins || command->body.holder[0] == '\0' ||
+    if (joins || command->body.holder[0] == '\0' ||
         model_count_agents(model, (struct agent_filter){.job = command->name, .state = "up"}) == 0) {
         return false;
     }
@@ -373,7 +373,7 @@ static void store(struct contract_model *model, const char *id, const struct con
     model_provide_group(model, constraints->group);
     schedule->unused_since_ms = model->now_ms;
     schedule->rolling.constraints = *constraints;
-    if (model->rules >= 7 && (!schedule->rolling.is_member || schedule->rolling.is_placeholder)) {
+    if ((!schedule->rolling.is_member || schedule->rolling.is_placeholder)) {
         schedule->rolling.joined_wall_ms = model->wall_ms;
     }
     schedule->rolling.is_member = constraints->job[0] != '\0';

@@ -12,7 +12,7 @@ enum verdict { DRAINED, SKIPPED, SUCCEEDED, FROZEN, PENDING };
 /* What a child's firing asks of one parent. */
 struct question {
     int64_t instant_s;                   /* the parent's last planned instant; 0: none */
-    const struct contract_firing *child; /* the child's trigger, from feature version 6 on; NULL: none */
+    const struct contract_firing *child; /* the child's trigger; NULL: none */
     bool omits_paused_hosts;
 };
 
@@ -31,11 +31,10 @@ static bool precedes_child(const struct contract_firing *record, struct question
 }
 
 /* Returns the record of the parent's firing that the child depends on, or NULL. */
-static const struct contract_firing *record_of(const struct contract_model *model, struct contract_schedule *schedule,
-                                               struct question question)
+static const struct contract_firing *record_of(struct contract_schedule *schedule, struct question question)
 {
     bool takes_newest = question.instant_s == 0;
-    for (size_t i = 0; model->rules >= 9 && i < schedule->n_firings; i++) {
+    for (size_t i = 0; i < schedule->n_firings; i++) {
         takes_newest &= !precedes_child(&schedule->firings[i], question);
     }
     for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
@@ -119,9 +118,8 @@ static enum verdict judge_schedule(struct contract_model *model, struct contract
                                    struct question question, bool is_excused)
 {
     int64_t instant_s = question.instant_s;
-    const struct contract_firing *record = record_of(model, schedule, question);
-    bool is_unrecorded =
-        model->rules >= 6 && record == nullptr && schedule->has_timetable && schedule->timetable.next_s > instant_s;
+    const struct contract_firing *record = record_of(schedule, question);
+    bool is_unrecorded = record == nullptr && schedule->has_timetable && schedule->timetable.next_s > instant_s;
     enum verdict verdict = was_made_up_for(schedule, record, instant_s) ? SUCCEEDED : verdict_of(record);
     bool is_superseded = record != nullptr && record->is_excused;
     if (verdict != SUCCEEDED && (is_unrecorded || is_superseded) && has_later_success(schedule, instant_s)) {
@@ -132,7 +130,7 @@ static enum verdict judge_schedule(struct contract_model *model, struct contract
         verdict = DRAINED;
     }
     model->counts.parents_by_trigger += record != nullptr && precedes_child(record, question);
-    if (model->rules >= 6 && verdict != PENDING &&
+    if (verdict != PENDING &&
         (verdict == DRAINED ? model_live(schedule) > 0 : is_locked(schedule, record, instant_s))) {
         model->counts.parents_locked++;
         return PENDING;
@@ -149,14 +147,14 @@ struct judgement {
     const char *id; /* the first schedule with this verdict */
 };
 
-/* From feature version 6 on, plain JOB and former members count while they hold a lock. */
+/* Plain JOB and former members count while they hold a lock. */
 static struct judgement judge_members(struct contract_model *model, const char *job, struct question question)
 {
     const struct model_schedules all = model_schedules_of(model, job);
     struct judgement first = {.verdict = DRAINED};
     for (size_t i = 0; i < all.n; i++) {
         struct contract_schedule *at = all.at[i];
-        if (!at->rolling.is_member && (model->rules < 6 || model_live(at) == 0)) {
+        if (!at->rolling.is_member && model_live(at) == 0) {
             continue;
         }
         enum verdict own =
@@ -184,8 +182,8 @@ static struct judgement judge_parent(struct contract_model *model, const char *i
     return others.verdict >= SUCCEEDED ? others : judge_members(model, id, question);
 }
 
-/* Whether the child's firing came due during the parent's pause. From feature version 6 on, only such a firing is
- * excused. After the pause has ended, the reason in the child's own record shows this. */
+/* Whether the child's firing came due during the parent's pause. Only such a firing is excused. After the pause has
+ * ended, the reason in the child's own record shows this. */
 static bool came_due_in_pause(struct contract_model *model, const struct model_turn *turn, const char *paused_id,
                               int64_t instant_s)
 {
@@ -223,12 +221,10 @@ const char *model_refuse_for_parents(struct contract_model *model, const struct 
         char parent[CONTRACT_TEXT] = "";
         memcpy(parent, line, strcspn(line, "\n"));
         REQUIRE(n < CONTRACT_PARENTS);
-        const struct question question = {.instant_s = facts->instants_s[n++],
-                                          .child = model->rules >= 6 ? trigger : nullptr};
+        const struct question question = {.instant_s = facts->instants_s[n++], .child = trigger};
         const struct judgement found = judge_parent(model, parent, question);
-        bool is_unexcused = found.verdict == FROZEN && model->rules >= 6 &&
-                            !came_due_in_pause(model, turn, found.id, question.instant_s);
-        if (found.verdict == FROZEN && !is_unexcused && model->rules >= 11) {
+        bool is_unexcused = found.verdict == FROZEN && !came_due_in_pause(model, turn, found.id, question.instant_s);
+        if (found.verdict == FROZEN && !is_unexcused) {
             return model_block(answer, (struct model_obstacle){"parent_frozen", parent, command->body.holder});
         }
         if (!is_pending && (found.verdict == PENDING || found.verdict == DRAINED || is_unexcused)) {

@@ -1,14 +1,13 @@
-/* The phases of a grant, and hosts that reboot, from feature version 6 on. The model leaves out the sequence numbers
- * of requests, and hosts that also run a node. */
+/* The phases of a grant, and hosts that reboot. The model leaves out the sequence numbers of requests, and hosts that
+ * also run a node. */
 #include "contract_model_private.h"
 
 static bool host_has(const struct contract_model *model, const char *host,
-                     bool (*matches)(const struct contract_model *, const struct contract_schedule *,
-                                     const struct contract_run *))
+                     bool (*matches)(const struct contract_schedule *, const struct contract_run *))
 {
     for (const struct contract_schedule *at = model->schedules; at < model->schedules + CONTRACT_SCHEDULES; at++) {
         for (const struct contract_run *run = at->runs; run < at->runs + at->n_runs; run++) {
-            if (run->has_slot && matches(model, at, run) && model_text_equal(run->body.holder, host)) {
+            if (run->has_slot && matches(at, run) && model_text_equal(run->body.holder, host)) {
                 return true;
             }
         }
@@ -16,10 +15,8 @@ static bool host_has(const struct contract_model *model, const char *host,
     return false;
 }
 
-static bool is_reboot(const struct contract_model *model, const struct contract_schedule *schedule,
-                      const struct contract_run *run)
+static bool is_reboot(const struct contract_schedule *schedule, const struct contract_run *run)
 {
-    (void)model;
     (void)schedule;
     return run->has_reboot;
 }
@@ -35,16 +32,14 @@ static bool is_waiting(const struct contract_run *run)
 }
 
 /* Whether a reboot should wait for this lock: the reboot would interrupt its run, and the lock ends by itself. */
-static bool is_work(const struct contract_model *model, const struct contract_schedule *schedule,
-                    const struct contract_run *run)
+static bool is_work(const struct contract_schedule *schedule, const struct contract_run *run)
 {
-    return !is_rebooting_phase(run->phase) && !is_waiting(run) && !run->body.is_endless &&
-           !model_is_notifier(model, schedule);
+    return !is_rebooting_phase(run->phase) && !is_waiting(run) && !run->body.is_endless && !model_is_notifier(schedule);
 }
 
 bool model_is_rebooting(const struct contract_model *model, const char *host)
 {
-    return model->rules >= 6 && host_has(model, host, is_reboot);
+    return host_has(model, host, is_reboot);
 }
 
 size_t model_count_reboots(const struct contract_model *model, const char *job)
@@ -96,8 +91,7 @@ static bool is_paused(struct contract_model *model, const struct contract_run *r
 {
     const struct contract_firing *trigger =
         model_trigger_named(model_schedule(model, run->schedule), run->body.occurrence);
-    return model->rules >= 7 && (trigger == nullptr || !trigger->is_forced) &&
-           model_freeze_of(model, run->schedule) != nullptr;
+    return (trigger == nullptr || !trigger->is_forced) && model_freeze_of(model, run->schedule) != nullptr;
 }
 
 static void set_phase(const struct contract_model *model, struct contract_run *run, const char *phase)

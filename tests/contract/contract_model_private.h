@@ -34,9 +34,8 @@ struct contract_declarer {
     int64_t seen_wall_ms;
     bool is_agent;
     bool is_superseded;
-    bool is_outdated;  /* it has asked for a stray firing while it was outdated */
-    bool has_deferred; /* its definition has only ever come with keeps_existing */
-    bool is_former;    /* it has not declared since the first agent did */
+    bool is_outdated; /* it has asked for a stray firing while it was outdated */
+    bool is_former;   /* it has not declared since the first agent did */
     struct model_statement statement;
 };
 
@@ -183,19 +182,19 @@ struct contract_group *model_group(struct contract_model *model, const char *nam
 size_t model_live(const struct contract_schedule *schedule);
 size_t model_group_held(const struct contract_model *model, const char *name);
 /* Whether the schedule is a notifier's lock, which no freeze or drain blocks. `schedule` may be NULL. */
-bool model_is_notifier(const struct contract_model *model, const struct contract_schedule *schedule);
+bool model_is_notifier(const struct contract_schedule *schedule);
 /* Whether the TTL covers the holder's own estimate, and either the default margin or `margin_ms`. */
 bool model_ttl_suits_holder(uint64_t ttl_ms, uint64_t own_estimate_ms, uint64_t margin_ms);
-bool model_limits_ttl(const struct contract_model *model, const struct contract_schedule *schedule);
-uint64_t model_notifier_ttl_ms(uint64_t asked_ms, uint64_t minimum_ms); /* since feature version 6 */
-/* Gives a freeze or a drain its end by the wall clock, if the feature version and the entry allow that. */
+bool model_limits_ttl(const struct contract_schedule *schedule);
+uint64_t model_notifier_ttl_ms(uint64_t asked_ms, uint64_t minimum_ms);
+/* Gives a freeze or a drain its end by the wall clock, if the entry allows that. */
 void model_set_wall_end(const struct contract_model *model, struct contract_freeze *freeze);
 /* Returns the first of these freezes or drains that has expired by the current entry, or NULL. */
 struct contract_freeze *model_next_over(const struct contract_model *model, struct contract_freeze *freezes, size_t n);
 /* Returns the freeze that covers the schedule, else the one that covers its job, else NULL. Of several, it picks the
  * one that ends last, and then the widest (the contract leaves that open). */
 const struct contract_freeze *model_freeze_of(const struct contract_model *model, const char *schedule);
-/* Whether a freeze covers the member by some of its host's name. Never before feature version 12. */
+/* Whether a freeze covers the member by some of its host's name. */
 bool model_has_host_pause(const struct contract_model *model, const struct contract_schedule *member);
 bool model_firing_is_host_paused(const struct contract_firing *firing);
 
@@ -265,8 +264,7 @@ bool model_is_agent(const struct contract_model *model, const char *schedule, co
 bool model_is_orphaned(const struct contract_timetable *timetable);
 /* Whether the host is refused the firings that only its own timetable has. `schedule` may be NULL, and the command's
  * zone must be spelled as in the timetable in force. */
-bool model_is_outdated(const struct contract_model *model, const struct contract_schedule *schedule,
-                       const struct contract_command *command);
+bool model_is_outdated(const struct contract_model *model, const struct contract_command *command);
 /* Like model_is_outdated, for an acquire as it was sent. Call it before its declaration is recorded. */
 bool model_acquire_is_outdated(struct contract_model *model, const struct contract_command *command);
 bool model_have_same_times(const struct contract_definition *a, const struct contract_definition *b);
@@ -410,10 +408,7 @@ bool model_is_private(const struct contract_model *model, const struct contract_
 bool model_is_absent(const struct contract_model *model, const struct contract_schedule *member);
 bool model_is_rebooting(const struct contract_model *model, const char *host);
 void model_date_reboot(const struct contract_model *model, struct contract_schedule *member, bool begins);
-/* These set a firing's reason if a reboot held it back. A tick calls the first when it opens the firing, and the
- * second when it closes it. */
-void model_pause_during_reboot(struct contract_model *model, const struct contract_schedule *schedule,
-                               struct contract_firing *firing);
+/* Sets the reason of a firing that a tick closes, if a reboot held the firing back. */
 void model_blame_reboot(struct contract_model *model, struct contract_schedule *schedule,
                         struct contract_firing *firing);
 /* Counts the job's undrained members whose host is rebooting for another job. */

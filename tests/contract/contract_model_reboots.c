@@ -1,4 +1,4 @@
-/* The firings that planned reboots hold back. From feature version 7 on. */
+/* The firings that planned reboots hold back. */
 #include "contract_model_private.h"
 
 #include <string.h>
@@ -14,7 +14,7 @@ void model_date_reboot(const struct contract_model *model, struct contract_sched
 {
     int64_t gap_ms = model->wall_ms - member->rolling.reboot_to_ms;
     bool is_new = member->rolling.reboot_from_ms == 0 || gap_ms < 0 || gap_ms > GAP_MS;
-    if (begins && is_new && model->rules >= 7 && model->wall_ms > 0) {
+    if (begins && is_new && model->wall_ms > 0) {
         member->rolling.reboot_from_ms = member->rolling.reboot_to_ms = model->wall_ms;
     }
     member->rolling.reboot_to_ms = MAX(member->rolling.reboot_to_ms, model->wall_ms);
@@ -150,7 +150,7 @@ static bool was_held_by_fault(struct contract_model *model, const char *id, cons
 {
     int64_t since_ms = MIN(model->wall_ms, firing->window_end_ms) - RETURN_MS;
     return has_lost_its_agents(model, id, since_ms) ||
-           (model->rules >= 11 && model_text_equal(firing->reason, "dependency") &&
+           (model_text_equal(firing->reason, "dependency") &&
             model_follows_missed_parent(model, id, firing->planned_s)) ||
            (model_text_equal(firing->reason, "stage") && has_fault(model, model_job_of(model, id), since_ms)) ||
            (model_text_equal(firing->reason, "dependency") && follows_fault(model, id, since_ms, GENERATIONS));
@@ -167,8 +167,8 @@ static bool may_follow_late_run(struct contract_model *model, struct contract_sc
             run = &schedule->runs[i];
         }
     }
-    bool may_follow = model->rules < 10 || !model_text_equal(firing->reason, "previous_running") ||
-                      schedule->rolling.constraints.reboots || run == nullptr;
+    bool may_follow = !model_text_equal(firing->reason, "previous_running") || schedule->rolling.constraints.reboots ||
+                      run == nullptr;
     const struct contract_firing *trigger = may_follow ? nullptr : model_trigger_named(schedule, run->body.occurrence);
     from_ms = trigger != nullptr ? MAX(from_ms, trigger->planned_s * 1000) : from_ms;
     for (size_t i = 0; !may_follow && i < CONTRACT_SCHEDULES; i++) {
@@ -181,23 +181,12 @@ static bool may_follow_late_run(struct contract_model *model, struct contract_sc
     return may_follow;
 }
 
-void model_pause_during_reboot(struct contract_model *model, const struct contract_schedule *schedule,
-                               struct contract_firing *firing)
-{
-    int64_t from_ms = MAX(firing->planned_s * 1000, model->wall_ms - RETURN_MS + 1);
-    if (schedule->rolling.constraints.job[0] == '\0' && model_freeze_of(model, schedule->id) != nullptr &&
-        was_held(model, schedule->id, false, from_ms, first_hour_end_ms(firing))) {
-        firing->reason = "frozen";
-    }
-}
-
 void model_blame_reboot(struct contract_model *model, struct contract_schedule *schedule,
                         struct contract_firing *firing)
 {
     bool is_ordinary = schedule->rolling.constraints.job[0] == '\0';
     bool is_cooling = model_text_equal(firing->reason, "cooling_down");
-    bool by_others = strstr("previous_running group_full hosts_busy dependency stage", firing->reason) != nullptr ||
-                     (is_cooling && model->rules < 9);
+    bool by_others = strstr("previous_running group_full hosts_busy dependency stage", firing->reason) != nullptr;
     bool by_own = strstr("nobody_asked service_down rebooting", firing->reason) != nullptr ||
                   (is_ordinary && (is_cooling || strstr("declined drained", firing->reason) != nullptr));
     int64_t period_ms = firing->window_end_ms - firing->planned_s * 1000;
@@ -210,8 +199,7 @@ void model_blame_reboot(struct contract_model *model, struct contract_schedule *
                        (was_held(model, schedule->id, false, firing->first_s * 1000, first_hour_end_ms(firing)) &&
                         was_held(model, schedule->id, false, firing->window_end_ms - RETURN_MS, firing->window_end_ms));
     firing->is_excused = firing->trigger == 0 && schedule->timetable.definition.window_ms == 0 &&
-                         period_ms <= HOUR_MS && was_delayed &&
-                         !(model->rules >= 8 && was_held_by_fault(model, schedule->id, firing));
+                         period_ms <= HOUR_MS && was_delayed && !was_held_by_fault(model, schedule->id, firing);
     if (firing->is_excused ||
         (model_text_equal(firing->reason, "nobody_asked") && own_host_rebooted(model, schedule->id, firing))) {
         firing->reason = "rebooting";

@@ -1,4 +1,4 @@
-/* Restores, from feature version 11 on: a firing that the old cluster may have run is in doubt, and is never granted. */
+/* Restores: a firing that the old cluster may have run is in doubt, and is never granted. */
 #include "contract_model_private.h"
 
 static bool overlaps(const struct contract_lost_period *period, const struct contract_firing *firing)

@@ -1,4 +1,4 @@
-/* contract_model_rolling: the model's rolling jobs, declared groups and parents, from feature version 5 on. Part of contract_model.h. */
+/* contract_model_rolling: the model's rolling jobs, declared groups and parents. Part of contract_model.h. */
 #ifndef BATON_TESTS_CONTRACT_MODEL_ROLLING_H
 #define BATON_TESTS_CONTRACT_MODEL_ROLLING_H
 
@@ -21,7 +21,6 @@ struct contract_constraints {
     uint64_t pause_ms;
     uint32_t parallel;
     bool halts;
-    /* From feature version 6 on. */
     bool parallel_is_percent;
     bool max_failures_is_percent;
     bool reboots;
@@ -61,8 +60,8 @@ struct contract_rolling {
     uint64_t pause_end_ms;
     char pause_group[CONTRACT_TEXT];
     struct contract_stage_report report;
-    uint64_t waived_token;  /* a resume has waived the failures of all runs up to this one */
-    int64_t joined_wall_ms; /* 0: before feature version 7 */
+    uint64_t waived_token; /* a resume has waived the failures of all runs up to this one */
+    int64_t joined_wall_ms;
     int64_t reboot_from_ms; /* of its last reboot; 0: none */
     int64_t reboot_to_ms;
 };

@@ -1,5 +1,4 @@
-/* The special rules for the first 10 s of a job with stages, while its hosts are still joining. From feature version
- * 7 on. */
+/* The special rules for the first 10 s of a job with stages, while its hosts are still joining. */
 #include "contract_model_private.h"
 
 enum { ROLLOUT_MS = 10000 };

@@ -1,5 +1,5 @@
-/* Hosts that disagree about a job's times, from feature version 12 on: which of them runs the job, and what is stored
- * about their requests. The model leaves out the parts of a side that only status reads. */
+/* Hosts that disagree about a job's times: which of them runs the job, and what is stored about their requests. The
+ * model leaves out the parts of a side that only status reads. */
 #include "contract_model_private.h"
 
 #include <string.h>
@@ -29,10 +29,9 @@ static size_t side_of(const struct contract_model *model, const struct contract_
 }
 
 /* False for a PUT, a trigger and a turn of a rolling job. */
-static bool is_concerned(const struct contract_model *model, const struct contract_schedule *schedule,
-                         const struct contract_command *command)
+static bool is_concerned(const struct contract_schedule *schedule, const struct contract_command *command)
 {
-    return model->rules >= 12 && command->kind == CONTRACT_ACQUIRE && command->has_declaration && schedule != nullptr &&
+    return command->kind == CONTRACT_ACQUIRE && command->has_declaration && schedule != nullptr &&
            schedule->has_timetable && schedule->rolling.constraints.job[0] == '\0' &&
            command->constraints.job[0] == '\0' && strncmp(command->body.occurrence, "trigger-", 8) != 0;
 }
@@ -89,7 +88,7 @@ enum contract_verdict contract_model_verdict(const struct contract_model *model,
 {
     const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, command->name);
     const struct contract_facts *facts = &command->facts;
-    if (!is_concerned(model, schedule, command)) {
+    if (!is_concerned(schedule, command)) {
         return CONTRACT_EXEMPT;
     }
     const struct contract_timetable *timetable = &schedule->timetable;
@@ -166,7 +165,7 @@ void model_record_side(struct contract_model *model, struct contract_schedule *s
 {
     struct contract_timetable *timetable = &schedule->timetable;
     int64_t asked_s = requested_s(&command->facts);
-    if (!is_concerned(model, schedule, command) || asked_s == 0 || is_ahead(model, asked_s)) {
+    if (!is_concerned(schedule, command) || asked_s == 0 || is_ahead(model, asked_s)) {
         return;
     }
     size_t n_before = timetable->n_sides;

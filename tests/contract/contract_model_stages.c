@@ -1,5 +1,4 @@
-/* Decides which member goes next in a round: stages, stage reports, and the order within a stage. From feature
- * version 6 on. */
+/* Decides which member goes next in a round: stages, stage reports, and the order within a stage. */
 #include "contract_model_private.h"
 
 #include <string.h>
@@ -47,7 +46,7 @@ void model_turn_place(struct contract_model *model, struct model_turn *turn, con
     const struct contract_command *command = turn->command;
     struct contract_schedule *schedule = model_schedule(model, command->name);
     turn->occurrence = occurrence;
-    if (model->rules < 6 || schedule == nullptr) {
+    if (schedule == nullptr) {
         return;
     }
     const struct contract_firing *trigger = model_trigger_named(schedule, occurrence);
@@ -190,8 +189,7 @@ static bool holds_by_stage(const struct contract_model *model, struct contract_s
     if (stage_of(member) >= stage_by(&turn->in_force, &turn->report)) {
         return false;
     }
-    if (turn->round.continues_s == 0 ||
-        (model->rules >= 7 && has_attempt_since(member, turn->round.continues_s, true))) {
+    if (turn->round.continues_s == 0 || has_attempt_since(member, turn->round.continues_s, true)) {
         return is_unfinished(model, member, record_in(member, &turn->round));
     }
     for (size_t i = 0; i < member->n_firings; i++) {
@@ -207,7 +205,7 @@ static bool holds_by_report(const struct contract_model *model, struct contract_
 {
     const struct contract_stage_report *report = &member->rolling.report;
     const struct contract_firing *record = record_in(member, &turn->round);
-    if (model->rules >= 12 && record != nullptr && record->attempts > 0) {
+    if (record != nullptr && record->attempts > 0) {
         return false;
     }
     return member->rolling.constraints.staging == CONTRACT_STAGE_REPORTED && is_to_come(model, member, record) &&
@@ -221,7 +219,7 @@ static bool holds_by_fault(const struct contract_model *model, const struct cont
         !(model_fails_its_stage(member) || model_is_absent(model, member))) {
         return false;
     }
-    if (model->rules >= 7 && model_is_drained_member(model, member) && member->rolling.halt.token == 0 &&
+    if (model_is_drained_member(model, member) && member->rolling.halt.token == 0 &&
         !has_attempt_since(member, turn->round.planned_s, false)) {
         return false;
     }
@@ -319,8 +317,7 @@ const char *model_refuse_order(const struct contract_model *model, const struct 
         const char *group = other->rolling.constraints.group;
         bool is_ahead = stage_of(other) == stage_by(&turn->in_force, &turn->report) && has_older_start(other, start) &&
                         is_expected_to_ask(model, other, record_in(other, &turn->round));
-        bool has_other_group =
-            model->rules >= 7 && group[0] != '\0' && turn->group[0] != '\0' && !model_text_equal(group, turn->group);
+        bool has_other_group = group[0] != '\0' && turn->group[0] != '\0' && !model_text_equal(group, turn->group);
         in_job += is_unopened(model, other, turn);
         in_group += is_unopened(model, other, turn);
         in_job += is_ahead && (!has_other_group || model_free_group_slots(model, group) > 0);
@@ -347,7 +344,7 @@ void model_turn_record(struct contract_model *model, const struct model_turn *tu
 {
     struct contract_counts *counts = &model->counts;
     struct contract_schedule *schedule = model_schedule(model, turn->command->name);
-    if (model->rules < 6 || schedule == nullptr) {
+    if (schedule == nullptr) {
         return;
     }
     counts->stage_changes +=

@@ -134,11 +134,11 @@ static bool has_no_reason_yet(const struct contract_firing *firing)
            !model_firing_is(firing, "missed") && !firing->was_missed;
 }
 
-/* Whether an outage can be the reason for the schedule's misses. From feature version 9 on, it can't for a plain JOB
- * of which only the members run. */
+/* Whether an outage can be the reason for the schedule's misses. It can't for a plain JOB of which only the members
+ * run. */
 static bool suffers_outages(const struct contract_model *model, const struct contract_schedule *schedule)
 {
-    return model->rules < 9 || !model_is_idle_job(model, schedule->id);
+    return !model_is_idle_job(model, schedule->id);
 }
 
 static void blame_outage(const struct contract_model *model, const struct contract_schedule *schedule,
@@ -152,12 +152,12 @@ static void blame_outage(const struct contract_model *model, const struct contra
     }
 }
 
-/* Gives the record the reason `frozen` if the schedule or a parent was paused (from feature version 9 on). For a
- * range, the pause must have begun before its first instant. */
+/* Gives the record the reason `frozen` if the schedule or a parent was paused. For a range, the pause must have begun
+ * before its first instant. */
 static void blame_pause(struct contract_model *model, struct contract_schedule *schedule,
                         struct contract_firing *firing)
 {
-    if (model->rules < 9 || model_is_idle_job(model, schedule->id) || !has_no_reason_yet(firing)) {
+    if (model_is_idle_job(model, schedule->id) || !has_no_reason_yet(firing)) {
         return;
     }
     const struct contract_freeze *freeze = model_freeze_of(model, schedule->id);
@@ -180,9 +180,7 @@ static void adopt(struct contract_model *model, struct contract_schedule *schedu
     firing->is_unplanned = false;
     firing->is_ahead = firing->is_ahead && model_firing_is_closed(firing);
     blame_pause(model, schedule, firing);
-    if (model->rules >= 5) {
-        blame_outage(model, schedule, tick, firing);
-    }
+    blame_outage(model, schedule, tick, firing);
 }
 
 static void open_instant(struct contract_model *model, struct contract_schedule *schedule,
@@ -205,9 +203,6 @@ static void open_instant(struct contract_model *model, struct contract_schedule 
     if (model_ledger_superseding(schedule, &facts, false) != nullptr) {
         model->counts.ticks_superseded++;
         return;
-    }
-    if (model->rules < 9) {
-        model_pause_during_reboot(model, schedule, &firing);
     }
     blame_pause(model, schedule, &firing);
     blame_outage(model, schedule, tick, &firing);
@@ -258,7 +253,7 @@ static bool close_by_tick(struct contract_model *model, struct contract_schedule
                                                                   : "nobody_asked";
     }
     bool was_queued = model_text_equal(firing->reason, "group_full") || model_text_equal(firing->reason, "stage");
-    if (model->rules >= 6 && was_queued && model_is_drained_member(model, schedule)) {
+    if (was_queued && model_is_drained_member(model, schedule)) {
         firing->reason = "drained";
     }
     model_blame_reboot(model, schedule, firing);

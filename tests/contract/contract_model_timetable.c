@@ -97,8 +97,7 @@ static const char *judge(const struct contract_model *model, const struct contra
     }
     bool adopts = model_is_orphaned(&schedule->timetable) && model_is_agent(model, schedule->id, command->body.holder);
     bool wins = contract_model_verdict(model, command) == CONTRACT_WINS;
-    if ((declaration->keeps_existing && !is_about_marker && !adopts && !wins) ||
-        model_is_outdated(model, schedule, command)) {
+    if ((declaration->keeps_existing && !is_about_marker && !adopts && !wins) || model_is_outdated(model, command)) {
         return "differs";
     }
     return model->no_growth && length_of_texts(wanted) > length_of_texts(in_force) ? "capacity" : "declared";
@@ -116,7 +115,7 @@ static void install(struct contract_model *model, struct contract_schedule *sche
     }
     if (!schedule->has_timetable) {
         memset(timetable, 0, sizeof *timetable);
-        timetable->changed_wall_ms = model->rules >= 5 && schedule->n_firings > 0 ? model->wall_ms : 0;
+        timetable->changed_wall_ms = schedule->n_firings > 0 ? model->wall_ms : 0;
     } else if (is_same_but_marker(&timetable->definition, wanted)) {
         timetable->next_s = 0;
     } else if (moves_cursor) {
@@ -134,8 +133,8 @@ static void install(struct contract_model *model, struct contract_schedule *sche
                 late_ms = MODEL_CHANGE_MS;
             }
         }
-        bool is_due = model->rules >= 11 && facts->rule == wanted->rule && facts->is_planned &&
-                      facts->instant_s * 1000 + late_ms >= model->wall_ms;
+        bool is_due =
+            facts->rule == wanted->rule && facts->is_planned && facts->instant_s * 1000 + late_ms >= model->wall_ms;
         timetable->changed_firing_s = is_due ? facts->instant_s : 0;
         for (size_t i = 0; i < timetable->n_declarers; i++) {
             timetable->declarers[i].is_outdated = false;
@@ -192,8 +191,7 @@ static struct contract_command respell(struct contract_model *model, const struc
     struct contract_command spelled = *command;
     struct contract_definition *definition = &spelled.declaration.definition;
     const char *zone = schedule != nullptr && schedule->has_timetable ? schedule->timetable.definition.timezone : "";
-    if (model->rules >= 5 && strcasecmp(zone, definition->timezone) == 0 &&
-        !model_text_equal(zone, definition->timezone)) {
+    if (strcasecmp(zone, definition->timezone) == 0 && !model_text_equal(zone, definition->timezone)) {
         bool is_resolved = spelled.facts.declared_rule == definition->rule;
         model_text(definition->timezone, zone);
         definition->rule = model->rule_of(definition);
@@ -211,7 +209,7 @@ bool model_acquire_is_outdated(struct contract_model *model, const struct contra
     const struct contract_command spelled = respell(model, command);
     const struct contract_schedule *schedule = model_schedule(model, command->name);
     return strstr("differs enforced", judge(model, schedule, &spelled)) != nullptr &&
-           model_is_outdated(model, schedule, &spelled);
+           model_is_outdated(model, &spelled);
 }
 
 bool model_declare(struct contract_model *model, const struct contract_command *command, struct contract_notes *notes)
@@ -361,7 +359,7 @@ static void record_removal(struct contract_model *model, const struct contract_c
 {
     const struct contract_schedule *plain = model_schedule(model, job);
     bool remains = (plain != nullptr && plain->has_timetable) || model_members(model, job).n > 0;
-    if (model->rules >= 7 && command->body.holder[0] != '\0' && command->presence.agent[0] != '\0' && !remains) {
+    if (command->body.holder[0] != '\0' && command->presence.agent[0] != '\0' && !remains) {
         (void)model_drop_removal(model, job);
         model_text(model->removals[model->n_removals++], job);
     }
@@ -412,14 +410,14 @@ void model_purge_schedule(struct contract_model *model, const struct contract_co
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
     const struct model_schedules all = model_schedules_of(model, command->name);
-    for (size_t i = 0; model->rules >= 7 && i < all.n; i++) {
+    for (size_t i = 0; i < all.n; i++) {
         if (model_live(all.at[i]) > 0) {
             answer->code = "lock_held";
             answer->n_holders = contract_model_holders(model, all.at[i]->id, answer->holders);
             return;
         }
     }
-    for (size_t i = 0; model->rules >= 7 && i < all.n; i++) {
+    for (size_t i = 0; i < all.n; i++) {
         if (all.at[i] != schedule) {
             model_purge(model, all.at[i]);
             answer->n_affected++;

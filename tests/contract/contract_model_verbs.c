@@ -141,7 +141,7 @@ static bool is_remaining(const struct contract_model *model, const struct contra
                          const struct contract_firing *round)
 {
     for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
-        bool no_longer_fits = model->rules >= 7 && schedule->timetable.definition.window_ms != 0 &&
+        bool no_longer_fits = schedule->timetable.definition.window_ms != 0 &&
                               model->wall_ms + (int64_t)schedule->timetable.info.estimate_ms > at->window_end_ms;
         bool will_run =
             model_firing_is(at, "open") &&
@@ -227,7 +227,7 @@ static const char *refuse_trigger(const struct contract_model *model, const stru
  * occurrence memory. */
 static uint64_t unused_number(struct contract_model *model, const struct model_schedules *targets)
 {
-    for (size_t i = 0; i < targets->n && model->rules >= 5;) {
+    for (size_t i = 0; i < targets->n;) {
         char name[CONTRACT_TEXT];
         contract_firing_name(&(struct contract_firing){.trigger = model->next_token}, name);
         if (model_occurrence(targets->at[i], name) == nullptr) {
@@ -251,7 +251,7 @@ static void open_triggers(struct contract_model *model, const struct model_sched
         firing.trigger = number;
         firing.rerun_of_s = command->rerun_of_s;
         firing.is_forced = command->force;
-        firing.is_solo = model->rules >= 6 && !model_text_equal(model_job_of(model, schedule->id), command->name);
+        firing.is_solo = !model_text_equal(model_job_of(model, schedule->id), command->name);
         firing.continues_s = continues_s;
         if (command->has_seen && command->rerun_of_s == 0) {
             join_waiting(schedule, &firing);

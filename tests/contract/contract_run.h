@@ -14,9 +14,8 @@ struct contract_steps {
 };
 void contract_steps_close(struct contract_steps *steps);
 
-/* Draws steps from the seed, records them in `steps`, and plays them. The feature version must be at least 3.
- * Returns false if the responses to the last recorded step differ, or if the table aborted in it. Adds the counts of
- * what happened to `tally`. */
+/* Draws steps from the seed, records them in `steps`, and plays them. Returns false if the responses to the last
+ * recorded step differ, or if the table aborted in it. Adds the counts of what happened to `tally`. */
 bool contract_run_seed(uint64_t seed, struct contract_profile profile, size_t n_steps, struct contract_steps *steps,
                        struct contract_tally *tally);
 

@@ -14,7 +14,7 @@ static void add(struct contract_tally *tally, enum contract_tally_name name, uin
 static void count_refusal(struct contract_tally *tally, const char *code)
 {
     static const char *const names[] = {
-#define X(name, text, least, since) text,
+#define X(name, text, least, runs) text,
         CONTRACT_TALLY_TABLE(X)
 #undef X
     };
@@ -199,19 +199,18 @@ bool contract_tally_is_enough(const struct contract_tally *tally, struct contrac
     static const struct expected {
         const char *text;
         uint64_t least;
-        uint32_t since;
+        enum contract_tally_runs runs;
     } expected[] = {
-#define X(name, text, least, since) {text, least, since},
+#define X(name, text, least, runs) {text, least, runs},
         CONTRACT_TALLY_TABLE(X)
 #undef X
     };
     bool is_enough = true;
     for (int i = 0; i < CONTRACT_TALLY_NAMES; i++) {
-        if (profile.is_rolling != (expected[i].since <= CONTRACT_TALLY_ROUNDS)) {
+        if (profile.is_rolling != (expected[i].runs == CONTRACT_TALLY_ROLLING)) {
             continue;
         }
-        uint32_t since = expected[i].since == CONTRACT_TALLY_ROUNDS ? 6 : expected[i].since;
-        uint64_t least = profile.rules < since ? 0 : expected[i].least * (tally->steps / COUNTED_STEPS);
+        uint64_t least = expected[i].least * (tally->steps / COUNTED_STEPS);
         bool is_too_few = tally->counts[i] < least;
         (void)printf("%10" PRIu64 " %s", tally->counts[i], expected[i].text);
         (void)printf(is_too_few ? ", and at least %" PRIu64 " are expected\n" : "\n", least);

@@ -5,82 +5,80 @@
 
 #include "contract_step.h"
 
-/* Special values for the table's last column. Rolling tests check only the rows with these values, and other tests
- * check only the other rows. */
-#define CONTRACT_TALLY_ROLLING 0u
-#define CONTRACT_TALLY_ROUNDS  1u /* from feature version 6 on */
+/* The runs in which a row of the table is checked. */
+enum contract_tally_runs { CONTRACT_TALLY_PLAIN, CONTRACT_TALLY_ROLLING };
 
-/* X(name, text, minimum per 100,000 steps, first feature version). Keep each minimum at or below about half of the
- * average, or fresh seeds fail by chance. */
+/* X(name, text, minimum per 100,000 steps, runs). Keep each minimum at or below about half of the average, or fresh
+ * seeds fail by chance. */
 #define CONTRACT_TALLY_TABLE(X)                                                                                        \
-    X(GRANTED, "grants", 5000, 3)                                                                                      \
-    X(REPEATED_KEY, "repeats of a key", 60, 3)                                                                         \
-    X(RENEWED, "renewals", 1000, 3)                                                                                    \
-    X(BATCHES, "batches of renewals", 1000, 3)                                                                         \
-    X(RELEASED, "releases", 1500, 3)                                                                                   \
-    X(REPEATED_RELEASE, "repeats of a release", 1000, 3)                                                               \
-    X(GIVEN_BACK, "abandoned grants of an occurrence", 250, 3)                                                         \
-    X(LATE_OUTCOME, "late outcomes", 800, 3)                                                                           \
-    X(PLANNED_EXPIRY, "planned expiries", 200, 8)                                                                      \
-    X(REFUTED_SUCCESS, "failures after a planned expiry", 25, 8)                                                       \
-    X(LATE_SUCCESS, "late successes", 700, 3)                                                                          \
-    X(UNKEPT_SUCCESS, "successes of runs that are kept no longer", 10, 3)                                              \
-    X(REVOKED_SOFTLY, "soft revocations", 300, 3)                                                                      \
-    X(REVOKED_BY_FORCE, "forced revocations", 250, 3)                                                                  \
-    X(REVOKED_SEVERAL, "revocations of several grants", 30, 3)                                                         \
-    X(REVOKED_RELEASED, "releases of what was revoked", 130, 3)                                                        \
-    X(EXPIRED, "expiries", 2500, 3)                                                                                    \
-    X(THAWED, "ends of a freeze", 600, 3)                                                                              \
-    X(BELOW_FLOOR, "hits of the floor", 300, 4)                                                                        \
-    X(IN_DOUBT, "refusals after a restore", 1, 11)                                                                     \
-    X(FLOOR_RAISED, "forgotten instants", 750, 3)                                                                      \
-    X(STRING_FORGOTTEN, "forgotten strings", 500, 3)                                                                   \
-    X(SCHEDULE_FORGOTTEN, "forgotten schedules", 3, 3)                                                                 \
-    X(POLICY_SET, "policies set", 1200, 3)                                                                             \
-    X(GROUP_SET, "groups set", 400, 3)                                                                                 \
-    X(FREEZE_SET, "freezes set", 600, 3)                                                                               \
-    X(UNCONFIRMED, "grants that lapsed unconfirmed", 900, 4)                                                           \
-    X(SUPERSEDED, "unconfirmed grants ended by a late success", 15, 4)                                                 \
-    X(FUTURES_FORGOTTEN, "forgotten future instants", 30, 4)                                                           \
-    X(OUTAGES, "outages", 140, 4)                                                                                      \
-    X(FIRINGS_MISSED, "missed firings", 4000, 4)                                                                       \
-    X(FIRINGS_FAILED, "failed firings", 400, 4)                                                                        \
-    X(FIRINGS_DROPPED, "records dropped from a full ledger", 700, 4)                                                   \
-    X(MISSES_COLLAPSED, "rows of misses collapsed", 300, 4)                                                            \
-    X(GAPS, "gaps", 300, 4)                                                                                            \
-    X(REWINDS, "rewinds", 3, 4)                                                                                        \
-    X(LAPSED, "lapsed timetables", 1, 4)                                                                               \
-    X(TICKS, "ticks", 1000, 4)                                                                                         \
-    X(TICKS_IGNORED, "ticks that did nothing", 1100, 4)                                                                \
-    X(TRIGGERED, "triggers", 180, 4)                                                                                   \
-    X(TIMETABLE_DELETED, "deleted timetables", 20, 4)                                                                  \
-    X(NAMED, "grants that the service named", 150, 4)                                                                  \
-    X(RETRY_DELAYED, "refusals by a retry delay", 2, 4)                                                                \
-    X(ENDLESS, "grants without an end", 300, 3)                                                                        \
-    X(ENDLESS_REPEATED, "repeats of a grant without an end", 20, 3)                                                    \
-    X(ENDLESS_RELEASED, "releases of a grant without an end", 30, 3)                                                   \
-    X(CROWDED, "refusals with more holders than kept runs", 10, 3)                                                     \
-    X(TOO_EARLY, "instants far ahead of an enforced timetable", 15, 5)                                                 \
-    X(NAMES_SKIPPED, "used names that a trigger skipped", 1, 5)                                                        \
-    X(RESPELLED, "other spellings of a zone", 40, 5)                                                                   \
-    X(TICKS_SUPERSEDED, "local times that a tick did not open again", 8, 5)                                            \
-    X(ASKED_ELSEWHERE, "acquires of a local time that was granted before", 20, 5)                                      \
-    X(TWINS_MOVED, "records moved to another instant", 5, 5)                                                           \
-    X(AGENTS_DOWN, "agents marked as down", 150, 5)                                                                    \
-    X(AGENTS_FORGOTTEN, "forgotten agents", 100, 5)                                                                    \
-    X(DRAINS_OVER, "ends of a drain", 80, 5)                                                                           \
-    X(REFUSALS_DRAINED, "firings with the reason drained", 10, 5)                                                      \
-    X(UNLISTED, "unlisted declarers", 20, 5)                                                                           \
-    X(DECLARERS_SUPERSEDED, "superseded declarers", 400, 5)                                                            \
-    X(ORPHANS_REPLACED, "orphaned timetables that an agent replaced", 20, 5)                                           \
-    X(WINS, "other times that came into force despite replace: false", 100, 12)                                        \
-    X(SECOND_RUNS_REFUSED, "hosts refused after a run at another time", 30, 12)                                        \
-    X(ENFORCED_REFUSALS, "hosts refused by an enforced timetable", 30, 12)                                             \
-    X(STAND_INS, "grants at another time than the enforced one", 25, 12)                                               \
-    X(SIDES_EVICTED, "evicted sides", 10, 12)                                                                          \
-    X(HEARTBEATS, "heartbeats that changed something", 350, 5)                                                         \
-    X(HEARTBEATS_IDLE, "heartbeats that changed nothing", 250, 5)                                                      \
-    X(STATES_STORED, "states that a notifier stored", 3, 5)                                                            \
+    X(GRANTED, "grants", 5000, CONTRACT_TALLY_PLAIN)                                                                   \
+    X(REPEATED_KEY, "repeats of a key", 60, CONTRACT_TALLY_PLAIN)                                                      \
+    X(RENEWED, "renewals", 1000, CONTRACT_TALLY_PLAIN)                                                                 \
+    X(BATCHES, "batches of renewals", 1000, CONTRACT_TALLY_PLAIN)                                                      \
+    X(RELEASED, "releases", 1500, CONTRACT_TALLY_PLAIN)                                                                \
+    X(REPEATED_RELEASE, "repeats of a release", 1000, CONTRACT_TALLY_PLAIN)                                            \
+    X(GIVEN_BACK, "abandoned grants of an occurrence", 250, CONTRACT_TALLY_PLAIN)                                      \
+    X(LATE_OUTCOME, "late outcomes", 800, CONTRACT_TALLY_PLAIN)                                                        \
+    X(PLANNED_EXPIRY, "planned expiries", 200, CONTRACT_TALLY_PLAIN)                                                   \
+    X(REFUTED_SUCCESS, "failures after a planned expiry", 25, CONTRACT_TALLY_PLAIN)                                    \
+    X(LATE_SUCCESS, "late successes", 700, CONTRACT_TALLY_PLAIN)                                                       \
+    X(UNKEPT_SUCCESS, "successes of runs that are kept no longer", 10, CONTRACT_TALLY_PLAIN)                           \
+    X(REVOKED_SOFTLY, "soft revocations", 300, CONTRACT_TALLY_PLAIN)                                                   \
+    X(REVOKED_BY_FORCE, "forced revocations", 250, CONTRACT_TALLY_PLAIN)                                               \
+    X(REVOKED_SEVERAL, "revocations of several grants", 30, CONTRACT_TALLY_PLAIN)                                      \
+    X(REVOKED_RELEASED, "releases of what was revoked", 130, CONTRACT_TALLY_PLAIN)                                     \
+    X(EXPIRED, "expiries", 2500, CONTRACT_TALLY_PLAIN)                                                                 \
+    X(THAWED, "ends of a freeze", 600, CONTRACT_TALLY_PLAIN)                                                           \
+    X(BELOW_FLOOR, "hits of the floor", 300, CONTRACT_TALLY_PLAIN)                                                     \
+    X(IN_DOUBT, "refusals after a restore", 1, CONTRACT_TALLY_PLAIN)                                                   \
+    X(FLOOR_RAISED, "forgotten instants", 750, CONTRACT_TALLY_PLAIN)                                                   \
+    X(STRING_FORGOTTEN, "forgotten strings", 500, CONTRACT_TALLY_PLAIN)                                                \
+    X(SCHEDULE_FORGOTTEN, "forgotten schedules", 3, CONTRACT_TALLY_PLAIN)                                              \
+    X(POLICY_SET, "policies set", 1200, CONTRACT_TALLY_PLAIN)                                                          \
+    X(GROUP_SET, "groups set", 400, CONTRACT_TALLY_PLAIN)                                                              \
+    X(FREEZE_SET, "freezes set", 600, CONTRACT_TALLY_PLAIN)                                                            \
+    X(UNCONFIRMED, "grants that lapsed unconfirmed", 900, CONTRACT_TALLY_PLAIN)                                        \
+    X(SUPERSEDED, "unconfirmed grants ended by a late success", 15, CONTRACT_TALLY_PLAIN)                              \
+    X(FUTURES_FORGOTTEN, "forgotten future instants", 30, CONTRACT_TALLY_PLAIN)                                        \
+    X(OUTAGES, "outages", 140, CONTRACT_TALLY_PLAIN)                                                                   \
+    X(FIRINGS_MISSED, "missed firings", 4000, CONTRACT_TALLY_PLAIN)                                                    \
+    X(FIRINGS_FAILED, "failed firings", 400, CONTRACT_TALLY_PLAIN)                                                     \
+    X(FIRINGS_DROPPED, "records dropped from a full ledger", 700, CONTRACT_TALLY_PLAIN)                                \
+    X(MISSES_COLLAPSED, "rows of misses collapsed", 300, CONTRACT_TALLY_PLAIN)                                         \
+    X(GAPS, "gaps", 300, CONTRACT_TALLY_PLAIN)                                                                         \
+    X(REWINDS, "rewinds", 3, CONTRACT_TALLY_PLAIN)                                                                     \
+    X(LAPSED, "lapsed timetables", 1, CONTRACT_TALLY_PLAIN)                                                            \
+    X(TICKS, "ticks", 1000, CONTRACT_TALLY_PLAIN)                                                                      \
+    X(TICKS_IGNORED, "ticks that did nothing", 1100, CONTRACT_TALLY_PLAIN)                                             \
+    X(TRIGGERED, "triggers", 180, CONTRACT_TALLY_PLAIN)                                                                \
+    X(TIMETABLE_DELETED, "deleted timetables", 20, CONTRACT_TALLY_PLAIN)                                               \
+    X(NAMED, "grants that the service named", 150, CONTRACT_TALLY_PLAIN)                                               \
+    X(RETRY_DELAYED, "refusals by a retry delay", 2, CONTRACT_TALLY_PLAIN)                                             \
+    X(ENDLESS, "grants without an end", 300, CONTRACT_TALLY_PLAIN)                                                     \
+    X(ENDLESS_REPEATED, "repeats of a grant without an end", 20, CONTRACT_TALLY_PLAIN)                                 \
+    X(ENDLESS_RELEASED, "releases of a grant without an end", 30, CONTRACT_TALLY_PLAIN)                                \
+    X(CROWDED, "refusals with more holders than kept runs", 10, CONTRACT_TALLY_PLAIN)                                  \
+    X(TOO_EARLY, "instants far ahead of an enforced timetable", 15, CONTRACT_TALLY_PLAIN)                              \
+    X(NAMES_SKIPPED, "used names that a trigger skipped", 1, CONTRACT_TALLY_PLAIN)                                     \
+    X(RESPELLED, "other spellings of a zone", 40, CONTRACT_TALLY_PLAIN)                                                \
+    X(TICKS_SUPERSEDED, "local times that a tick did not open again", 8, CONTRACT_TALLY_PLAIN)                         \
+    X(ASKED_ELSEWHERE, "acquires of a local time that was granted before", 20, CONTRACT_TALLY_PLAIN)                   \
+    X(TWINS_MOVED, "records moved to another instant", 5, CONTRACT_TALLY_PLAIN)                                        \
+    X(AGENTS_DOWN, "agents marked as down", 150, CONTRACT_TALLY_PLAIN)                                                 \
+    X(AGENTS_FORGOTTEN, "forgotten agents", 100, CONTRACT_TALLY_PLAIN)                                                 \
+    X(DRAINS_OVER, "ends of a drain", 80, CONTRACT_TALLY_PLAIN)                                                        \
+    X(REFUSALS_DRAINED, "firings with the reason drained", 10, CONTRACT_TALLY_PLAIN)                                   \
+    X(UNLISTED, "unlisted declarers", 20, CONTRACT_TALLY_PLAIN)                                                        \
+    X(DECLARERS_SUPERSEDED, "superseded declarers", 400, CONTRACT_TALLY_PLAIN)                                         \
+    X(ORPHANS_REPLACED, "orphaned timetables that an agent replaced", 20, CONTRACT_TALLY_PLAIN)                        \
+    X(WINS, "other times that came into force despite replace: false", 100, CONTRACT_TALLY_PLAIN)                      \
+    X(SECOND_RUNS_REFUSED, "hosts refused after a run at another time", 30, CONTRACT_TALLY_PLAIN)                      \
+    X(ENFORCED_REFUSALS, "hosts refused by an enforced timetable", 30, CONTRACT_TALLY_PLAIN)                           \
+    X(STAND_INS, "grants at another time than the enforced one", 25, CONTRACT_TALLY_PLAIN)                             \
+    X(SIDES_EVICTED, "evicted sides", 10, CONTRACT_TALLY_PLAIN)                                                        \
+    X(HEARTBEATS, "heartbeats that changed something", 350, CONTRACT_TALLY_PLAIN)                                      \
+    X(HEARTBEATS_IDLE, "heartbeats that changed nothing", 250, CONTRACT_TALLY_PLAIN)                                   \
+    X(STATES_STORED, "states that a notifier stored", 3, CONTRACT_TALLY_PLAIN)                                         \
     X(MEMBER_GRANTS, "grants of members", 980, CONTRACT_TALLY_ROLLING)                                                 \
     X(CHILD_GRANTS, "grants after parents", 30, CONTRACT_TALLY_ROLLING)                                                \
     X(RERUN_GRANTS, "grants of reruns", 15, CONTRACT_TALLY_ROLLING)                                                    \
@@ -93,52 +91,52 @@
     X(PLACEHOLDERS, "placeholders", 1, CONTRACT_TALLY_ROLLING)                                                         \
     X(GROUPS_DROPPED, "implicit groups that went", 100, CONTRACT_TALLY_ROLLING)                                        \
     X(FOLLOWED, "copies of an enforced timetable", 35, CONTRACT_TALLY_ROLLING)                                         \
-    X(STAGED_GRANTS, "grants after a lower stage", 95, CONTRACT_TALLY_ROUNDS)                                          \
-    X(STAGE_CHANGES, "reports of another stage", 150, CONTRACT_TALLY_ROUNDS)                                           \
-    X(HELD_BY_STAGE, "waits for a lower stage", 580, CONTRACT_TALLY_ROUNDS)                                            \
-    X(HELD_BY_REPORT, "waits for another member's report", 130, CONTRACT_TALLY_ROUNDS)                                 \
-    X(HELD_BY_FAULT, "waits for a stage without a success", 12, CONTRACT_TALLY_ROUNDS)                                 \
-    X(TOLERATED_GRANTS, "grants beside a tolerated failure or absence", 180, CONTRACT_TALLY_ROUNDS)                    \
-    X(RETRY_GRANTS, "retries of a failed host", 90, CONTRACT_TALLY_ROUNDS)                                             \
-    X(PRIVATE_GRANTS, "grants under private constraints", 1000, CONTRACT_TALLY_ROUNDS)                                 \
-    X(REBOOTS, "reboots", 180, CONTRACT_TALLY_ROUNDS)                                                                  \
-    X(REBOOTS_EXPIRED, "reboots that expired", 4, CONTRACT_TALLY_ROUNDS)                                               \
-    X(WAIVERS, "failures that a resume had waived", 4, CONTRACT_TALLY_ROUNDS)                                          \
-    X(PARENTS_BY_TRIGGER, "parents judged by an earlier trigger", 30, CONTRACT_TALLY_ROUNDS)                           \
-    X(PARENTS_LOCKED, "parents that only a lock kept pending", 330, CONTRACT_TALLY_ROUNDS)                             \
-    X(PARENTS_JOINED, "members of a parent that joined after the round", 85, CONTRACT_TALLY_ROUNDS)                    \
-    X(PARENTS_UNRECORDED, "parents judged by a later success", 170, CONTRACT_TALLY_ROUNDS)                             \
-    X(PERCENT_GRANTS, "grants with parallel in percent", 240, CONTRACT_TALLY_ROUNDS)                                   \
-    X(REBOOTS_REFUSED, "refused reboots", 3, CONTRACT_TALLY_ROUNDS)                                                    \
-    X(REBOOTS_AWAITING, "reboots that await other locks", 16, CONTRACT_TALLY_ROUNDS)                                   \
-    X(SOLO_TRIGGERS, "triggers of one member", 16, CONTRACT_TALLY_ROUNDS)                                              \
-    X(REMAINING_TRIGGERS, "triggers of the remaining hosts", 30, CONTRACT_TALLY_ROUNDS)                                \
-    X(HOSTS_RESUMED, "resumes of one host", 110, CONTRACT_TALLY_ROUNDS)                                                \
-    X(LOOKED, "looks at everything", 2000, 3)                                                                          \
-    X(RELOADED, "reloads", 20, 3)                                                                                      \
-    X(TTL_TOO_SHORT, "ttl_too_short", 3000, 3)                                                                         \
-    X(TTL_TOO_LONG, "ttl_too_long", 700, 3)                                                                            \
-    X(OCCURRENCE_DONE, "occurrence_done", 700, 3)                                                                      \
-    X(ATTEMPTS_EXHAUSTED, "attempts_exhausted", 900, 3)                                                                \
-    X(FROZEN, "frozen", 500, 3)                                                                                        \
-    X(LOCK_HELD, "lock_held", 2000, 3)                                                                                 \
-    X(COOLING_DOWN, "cooling_down", 350, 3)                                                                            \
-    X(GROUP_FULL, "group_full", 500, 3)                                                                                \
-    X(CAPACITY, "capacity", 40, 3)                                                                                     \
-    X(LOCK_LOST, "lock_lost", 8000, 3)                                                                                 \
-    X(IDEMPOTENCY_CONFLICT, "idempotency_conflict", 300, 3)                                                            \
-    X(GRANT_ENDED, "grant_ended", 350, 3)                                                                              \
-    X(UNKNOWN_GROUP, "unknown_group", 120, 3)                                                                          \
-    X(GROUP_IN_USE, "group_in_use", 120, 3)                                                                            \
-    X(NOT_FOUND, "not_found", 600, 3)                                                                                  \
-    X(FORBIDDEN, "forbidden", 50, 4)                                                                                   \
-    X(NO_TIMETABLE, "no_timetable", 4, 4)                                                                              \
-    X(OUTSIDE_WINDOW, "outside_window", 60, 4)                                                                         \
-    X(TIMETABLE_OUTDATED, "timetable_outdated", 3, 11)                                                                 \
-    X(NOT_READY, "not_ready", 60, 4)                                                                                   \
-    X(UNKNOWN_REVISION, "unknown_revision", 80, 5)                                                                     \
-    X(HOST_IS_UP, "host_is_up", 60, 5)                                                                                 \
-    X(NAME_IN_USE, "name_in_use", 60, 5)                                                                               \
+    X(STAGED_GRANTS, "grants after a lower stage", 95, CONTRACT_TALLY_ROLLING)                                         \
+    X(STAGE_CHANGES, "reports of another stage", 150, CONTRACT_TALLY_ROLLING)                                          \
+    X(HELD_BY_STAGE, "waits for a lower stage", 580, CONTRACT_TALLY_ROLLING)                                           \
+    X(HELD_BY_REPORT, "waits for another member's report", 130, CONTRACT_TALLY_ROLLING)                                \
+    X(HELD_BY_FAULT, "waits for a stage without a success", 12, CONTRACT_TALLY_ROLLING)                                \
+    X(TOLERATED_GRANTS, "grants beside a tolerated failure or absence", 180, CONTRACT_TALLY_ROLLING)                   \
+    X(RETRY_GRANTS, "retries of a failed host", 90, CONTRACT_TALLY_ROLLING)                                            \
+    X(PRIVATE_GRANTS, "grants under private constraints", 1000, CONTRACT_TALLY_ROLLING)                                \
+    X(REBOOTS, "reboots", 180, CONTRACT_TALLY_ROLLING)                                                                 \
+    X(REBOOTS_EXPIRED, "reboots that expired", 4, CONTRACT_TALLY_ROLLING)                                              \
+    X(WAIVERS, "failures that a resume had waived", 4, CONTRACT_TALLY_ROLLING)                                         \
+    X(PARENTS_BY_TRIGGER, "parents judged by an earlier trigger", 30, CONTRACT_TALLY_ROLLING)                          \
+    X(PARENTS_LOCKED, "parents that only a lock kept pending", 330, CONTRACT_TALLY_ROLLING)                            \
+    X(PARENTS_JOINED, "members of a parent that joined after the round", 85, CONTRACT_TALLY_ROLLING)                   \
+    X(PARENTS_UNRECORDED, "parents judged by a later success", 170, CONTRACT_TALLY_ROLLING)                            \
+    X(PERCENT_GRANTS, "grants with parallel in percent", 240, CONTRACT_TALLY_ROLLING)                                  \
+    X(REBOOTS_REFUSED, "refused reboots", 3, CONTRACT_TALLY_ROLLING)                                                   \
+    X(REBOOTS_AWAITING, "reboots that await other locks", 16, CONTRACT_TALLY_ROLLING)                                  \
+    X(SOLO_TRIGGERS, "triggers of one member", 16, CONTRACT_TALLY_ROLLING)                                             \
+    X(REMAINING_TRIGGERS, "triggers of the remaining hosts", 30, CONTRACT_TALLY_ROLLING)                               \
+    X(HOSTS_RESUMED, "resumes of one host", 110, CONTRACT_TALLY_ROLLING)                                               \
+    X(LOOKED, "looks at everything", 2000, CONTRACT_TALLY_PLAIN)                                                       \
+    X(RELOADED, "reloads", 20, CONTRACT_TALLY_PLAIN)                                                                   \
+    X(TTL_TOO_SHORT, "ttl_too_short", 3000, CONTRACT_TALLY_PLAIN)                                                      \
+    X(TTL_TOO_LONG, "ttl_too_long", 700, CONTRACT_TALLY_PLAIN)                                                         \
+    X(OCCURRENCE_DONE, "occurrence_done", 700, CONTRACT_TALLY_PLAIN)                                                   \
+    X(ATTEMPTS_EXHAUSTED, "attempts_exhausted", 900, CONTRACT_TALLY_PLAIN)                                             \
+    X(FROZEN, "frozen", 500, CONTRACT_TALLY_PLAIN)                                                                     \
+    X(LOCK_HELD, "lock_held", 2000, CONTRACT_TALLY_PLAIN)                                                              \
+    X(COOLING_DOWN, "cooling_down", 350, CONTRACT_TALLY_PLAIN)                                                         \
+    X(GROUP_FULL, "group_full", 500, CONTRACT_TALLY_PLAIN)                                                             \
+    X(CAPACITY, "capacity", 40, CONTRACT_TALLY_PLAIN)                                                                  \
+    X(LOCK_LOST, "lock_lost", 8000, CONTRACT_TALLY_PLAIN)                                                              \
+    X(IDEMPOTENCY_CONFLICT, "idempotency_conflict", 300, CONTRACT_TALLY_PLAIN)                                         \
+    X(GRANT_ENDED, "grant_ended", 350, CONTRACT_TALLY_PLAIN)                                                           \
+    X(UNKNOWN_GROUP, "unknown_group", 120, CONTRACT_TALLY_PLAIN)                                                       \
+    X(GROUP_IN_USE, "group_in_use", 120, CONTRACT_TALLY_PLAIN)                                                         \
+    X(NOT_FOUND, "not_found", 600, CONTRACT_TALLY_PLAIN)                                                               \
+    X(FORBIDDEN, "forbidden", 50, CONTRACT_TALLY_PLAIN)                                                                \
+    X(NO_TIMETABLE, "no_timetable", 4, CONTRACT_TALLY_PLAIN)                                                           \
+    X(OUTSIDE_WINDOW, "outside_window", 60, CONTRACT_TALLY_PLAIN)                                                      \
+    X(TIMETABLE_OUTDATED, "timetable_outdated", 3, CONTRACT_TALLY_PLAIN)                                               \
+    X(NOT_READY, "not_ready", 60, CONTRACT_TALLY_PLAIN)                                                                \
+    X(UNKNOWN_REVISION, "unknown_revision", 80, CONTRACT_TALLY_PLAIN)                                                  \
+    X(HOST_IS_UP, "host_is_up", 60, CONTRACT_TALLY_PLAIN)                                                              \
+    X(NAME_IN_USE, "name_in_use", 60, CONTRACT_TALLY_PLAIN)                                                            \
     X(FIRING_OPEN, "firing_open", 17, CONTRACT_TALLY_ROLLING)                                                          \
     X(PARALLEL, "parallel", 1100, CONTRACT_TALLY_ROLLING)                                                              \
     X(PAUSE, "pause", 590, CONTRACT_TALLY_ROLLING)                                                                     \
@@ -149,15 +147,15 @@
     X(PARENT_FROZEN, "parent_frozen", 5, CONTRACT_TALLY_ROLLING)                                                       \
     X(DECLINED, "declined", 1200, CONTRACT_TALLY_ROLLING)                                                              \
     X(RERUN, "rerun", 45, CONTRACT_TALLY_ROLLING)                                                                      \
-    X(STAGE_REPORT, "stage_report", 460, CONTRACT_TALLY_ROUNDS)                                                        \
-    X(STAGE, "stage", 2000, CONTRACT_TALLY_ROUNDS)                                                                     \
-    X(ORDER, "order", 350, CONTRACT_TALLY_ROUNDS)                                                                      \
-    X(REBOOT, "reboot", 280, CONTRACT_TALLY_ROUNDS)                                                                    \
-    X(NONE_REMAINING, "none_remaining", 25, CONTRACT_TALLY_ROUNDS)                                                     \
-    X(INVALID_FIELD, "invalid_field", 2000, 3)
+    X(STAGE_REPORT, "stage_report", 460, CONTRACT_TALLY_ROLLING)                                                       \
+    X(STAGE, "stage", 2000, CONTRACT_TALLY_ROLLING)                                                                    \
+    X(ORDER, "order", 350, CONTRACT_TALLY_ROLLING)                                                                     \
+    X(REBOOT, "reboot", 280, CONTRACT_TALLY_ROLLING)                                                                   \
+    X(NONE_REMAINING, "none_remaining", 25, CONTRACT_TALLY_ROLLING)                                                    \
+    X(INVALID_FIELD, "invalid_field", 2000, CONTRACT_TALLY_PLAIN)
 
 enum contract_tally_name {
-#define X(name, text, least, since) CONTRACT_TALLY_##name,
+#define X(name, text, least, runs) CONTRACT_TALLY_##name,
     CONTRACT_TALLY_TABLE(X)
 #undef X
         CONTRACT_TALLY_NAMES,

@@ -3,10 +3,10 @@
  *
  *   contract [--seed SEED | --fresh] [--seeds N] [--steps N] [--rules VERSION] [--rolling] [--no-shrink]
  *
- * VERSION is the feature version: the newest, or an earlier one from 3 on, whose logs must still replay unchanged.
- * With --rolling the commands are about rolling jobs, groups, parents, trigger, stop and resume, and VERSION is at
- * least 5. For a seed that fails, the program prints the seed and a minimal list of commands that shows the
- * difference. Finding that list can take minutes; --no-shrink skips it. */
+ * VERSION is the feature version: the newest, or the floor. tests/replay checks the versions below the floor.
+ * With --rolling the commands are about rolling jobs, groups, parents, trigger, stop and resume. For a seed that fails,
+ * the program prints the seed and a minimal list of commands that shows the difference. Finding that list can take
+ * minutes; --no-shrink skips it. */
 #include <getopt.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -90,7 +90,7 @@ static struct options read_options(int argc, char **argv)
             usage();
         }
     }
-    if (optind != argc || options.steps > 10000000 || options.rules < (options.is_rolling ? 5 : 3) ||
+    if (optind != argc || options.steps > 10000000 || options.rules < CONTRACT_RULES_FLOOR ||
         options.rules > CONTRACT_RULES) {
         usage();
     }

@@ -65,7 +65,8 @@ static void find_shortest(struct contract_steps *steps)
     struct contract_tally tally = {.steps = 0};
     size_t tries = 0;
     uint64_t seed = 1;
-    while (contract_run_seed(seed++, (struct contract_profile){.rules = 11}, RUN_STEPS, steps, &tally)) {
+    while (
+        contract_run_seed(seed++, (struct contract_profile){.rules = CONTRACT_RULES_FLOOR}, RUN_STEPS, steps, &tally)) {
         contract_steps_close(steps);
         assert_true(seed < 20);
     }
@@ -80,27 +81,29 @@ static void expect_kind(const struct contract_step *step, enum contract_kind kin
     assert_int_equal(step->command.kind, kind);
 }
 
-static size_t count_kind(const struct contract_steps *steps, enum contract_kind kind)
+static void expect_no_spare_step(const struct contract_steps *steps)
 {
-    size_t n = 0;
-    for (size_t i = 0; i < steps->n; i++) {
-        n += steps->steps[i].kind == CONTRACT_STEP_COMMAND && steps->steps[i].command.kind == kind;
+    struct contract_step *without = calloc(steps->n, sizeof without[0]);
+    size_t tries = 0;
+    for (size_t dropped = 0; dropped < steps->n; dropped++) {
+        for (size_t i = 0; i + 1 < steps->n; i++) {
+            without[i] = steps->steps[i < dropped ? i : i + 1];
+        }
+        assert_false(differs(&tries, without, steps->n - 1));
     }
-    return n;
+    free(without);
 }
 
-/* A second attempt needs a policy that allows one, and a first attempt that is over. That makes four steps, with one more if
- * the first attempt does not expire by itself, and one more if the policy that was drawn names a group. */
-static void a_wrong_response_shrinks_to_four_steps(void **state)
+/* A second attempt needs a policy that allows one, and a first attempt that is over. That makes four steps. What was
+ * drawn may need two more, such as a release of the first attempt, or the group that the policy names. */
+static void a_wrong_response_shrinks_to_the_steps_that_it_needs(void **state)
 {
     (void)state;
     struct contract_steps steps = {.steps = nullptr};
     fault = FAULT_LIE;
     find_shortest(&steps);
-    size_t releases = count_kind(&steps, CONTRACT_RELEASE);
-    size_t groups = count_kind(&steps, CONTRACT_PUT_GROUP);
-    assert_true(releases <= 1 && groups <= 1);
-    assert_int_equal(steps.n, 4 + releases + groups);
+    assert_uint_in_range(steps.n, 4, 6);
+    expect_no_spare_step(&steps);
     expect_kind(&steps.steps[steps.n - 1], CONTRACT_RENEW);
     expect_kind(&steps.steps[steps.n - 2], CONTRACT_ACQUIRE);
     bool are_equal;
@@ -196,7 +199,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(shrinking_keeps_only_the_needed_steps),
         cmocka_unit_test(shrinking_keeps_one_of_two_sufficient_steps),
-        cmocka_unit_test(a_wrong_response_shrinks_to_four_steps),
+        cmocka_unit_test(a_wrong_response_shrinks_to_the_steps_that_it_needs),
         cmocka_unit_test(an_abort_shrinks_to_two_steps),
     };
     return cmocka_run_group_tests(tests, nullptr, nullptr);
