@@ -4,7 +4,7 @@
 #   tests/run.sh          install packages, build, and test every module and command; needs root only to install
 #   tests/run.sh quick    the fast tests only: needs no root, and installs no package
 #   tests/run.sh extra    what .ci/run adds: slow tests, root, upgrades, other languages, the browser, sanitizers, analysis, packages, docs
-#   tests/run.sh slow     what tests/full.sh adds from here: fresh seeds, older models, fuzzing, other builds, containers, Kubernetes
+#   tests/run.sh slow     what tests/full.sh adds from here: fresh seeds, fuzzing, other builds, containers, Kubernetes
 #   tests/run.sh STEP...  only these steps, after installing and building what they need
 #   tests/run.sh --list   list the steps
 #
@@ -42,12 +42,11 @@ steps() {
     step e2e-quick ordinary build 'end-to-end smoke tests' tests/e2e/run.sh "$batond" --quick
 
     step unit unit build 'unit tests and the short scenarios' run_ctest release -LE '^(contract|sim|slow|long)$'
-    step model unit build 'the lock table against a reference model, briefly' run_ctest release -L '^contract$' -LE '^long$'
+    step model unit build 'the lock table against a reference model, briefly, and against recordings of older feature versions' run_ctest release -L '^contract$' -LE '^long$'
     step sim unit build 'simulated clusters under faults, briefly' run_ctest release -L '^sim$' -LE '^long$'
     step e2e ordinary build 'the ordinary end-to-end tests of real processes' tests/e2e/run.sh "$batond" --ordinary --unseen "$unseen"
 
-    step unit-long unit build 'the slow unit tests and scenarios, and the long runs of model and simulator' run_ctest release -L '^(slow|long)$' -LE '^older$'
-    step model-older unit build 'the reference model with the feature versions before the last release' run_ctest release -L '^older$'
+    step unit-long unit build 'the slow unit tests and scenarios, and the long runs of model and simulator' run_ctest release -L '^(slow|long)$'
     step releases releases build 'builds the last release, which the upgrade tests run' build_release
     step e2e-extra compat releases 'the other end-to-end tests, clusters under faults, libbaton, ThemisDB, Python, Node and Go' \
         tests/e2e/run.sh "$batond" --extra --unseen "$unseen"
@@ -161,7 +160,7 @@ EXTRA_BACKGROUND='asan-build tidy' # many small jobs, which also fill the CPU th
 PARTS='languages cluster'
 SLOW='clients-typescript clients-generator containers kubernetes'
 SLOW_BESIDE='fresh-seeds' # at the normal priority, or it would get few seeds done in its time
-SLOW_BACKGROUND='fleet-sim-all model-older fuzz install libraft client-only 32-bit'
+SLOW_BACKGROUND='fleet-sim-all fuzz install libraft client-only 32-bit'
 
 # shellcheck disable=SC2086 # lists of words
 list() {
