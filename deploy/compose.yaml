@@ -4,7 +4,13 @@
 #   podman-compose -f "$PWD/deploy/compose.yaml" up -d
 #
 # The nodes answer 503 until they have a leader. podman-compose has no --wait, so wait until http://localhost:7420/health answers 200.
+# Give podman-compose each file's absolute path, because its version 1.3.0 crashes on a relative one.
+# Prometheus runs as another user, so after a clone with umask 027, first run: chmod -R a+rX deploy/prometheus
+#
 # The nodes take ports 7420 to 7422 of localhost, and Prometheus takes port 9090.
+#
+# Don't put two of these projects on one network unless each has its own cluster key. Both use the names n1 to n3, so a node of one
+# cluster could replace a stopped node of the other.
 #
 # The first `up` builds the image; add --build after the sources have changed. `down` keeps the nodes' data, which are in the volumes
 # n1, n2 and n3; `down -v` deletes them. compose.secure.yaml adds a cluster key and API tokens, and compose.notify.yaml adds

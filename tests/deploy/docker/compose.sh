@@ -36,9 +36,7 @@ key_comes_and_goes() {
 }
 
 cluster_is_secured() {
-    secret=$(as_user docker run --rm -v baton-secrets:/var/lib/baton --entrypoint sh localhost/baton -eCc '
-        umask 077; head -c 32 /dev/urandom >cluster-key
-        baton token new admin --role admin --file tokens >admin.secret; cat admin.secret') &&
+    secret=$(as_user sh -c "$(sed -n 's/^#   //; /^docker run/,/cat admin.secret/p' deploy/compose.secure.yaml)") &&
         as_user docker compose -f deploy/compose.yaml -f deploy/compose.secure.yaml up -d --wait &&
         echo "Authorization: Bearer $secret" >"$mine/header" && holds_the_lock -H "@$mine/header" &&
         curl -s localhost:7420/locks/report | grep '"status":401'
