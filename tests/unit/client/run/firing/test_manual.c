@@ -72,45 +72,44 @@ static void render_row(enum wait_obstacle obstacle, char row[ROW_BYTES])
     assert_int_equal(fclose(out), 0);
 }
 
-/* Adds 1 to `found` for each obstacle whose row the page's table has. Returns the number of rows in that table. */
-static int count_rows(const char *path, int found[WAIT_OBSTACLES])
+struct table {
+    FILE *page;
+    char line[ROW_BYTES]; /* the first row that is not checked yet */
+};
+
+static void read_line(struct table *table)
 {
-    char line[ROW_BYTES] = "";
-    int rows = 0;
-    FILE *page = fopen(path, "r");
-    assert_non_null(page);
-    while (strcmp(line, header) != 0) {
-        assert_non_null(fgets(line, sizeof line, page));
-    }
-    assert_non_null(fgets(line, sizeof line, page)); /* skips the separator line of the table */
-    for (; fgets(line, sizeof line, page) != nullptr && line[0] == '|'; rows++) {
-        for (enum wait_obstacle obstacle = WAIT_FOR_NOTHING + 1; obstacle < WAIT_OBSTACLES; obstacle++) {
-            char row[ROW_BYTES];
-            render_row(obstacle, row);
-            found[obstacle] += strcmp(line, row) == 0;
-        }
-    }
-    assert_int_equal(fclose(page), 0);
-    return rows;
+    assert_non_null(fgets(table->line, sizeof table->line, table->page));
 }
 
-static void test_the_docs_have_each_row_of_the_table_once(void **state)
+static struct table open_table(const char *path)
+{
+    struct table table = {.page = fopen(path, "r")};
+    assert_non_null(table.page);
+    while (strcmp(table.line, header) != 0) {
+        read_line(&table);
+    }
+    read_line(&table); /* the separator line */
+    read_line(&table);
+    return table;
+}
+
+static void test_the_docs_have_each_row_once_and_in_order(void **state)
 {
     (void)state;
-    int found[WAIT_OBSTACLES] = {};
-    int rows = count_rows(MANUAL, found);
-    rows += count_rows(DESIGN_NOTES, found);
-    int wrong = 0;
+    struct table manual = open_table(MANUAL);
+    struct table notes = open_table(DESIGN_NOTES);
     for (enum wait_obstacle obstacle = WAIT_FOR_NOTHING + 1; obstacle < WAIT_OBSTACLES; obstacle++) {
-        if (found[obstacle] != 1) {
-            char row[ROW_BYTES];
-            render_row(obstacle, row);
-            print_error("expected once: %s", row);
-            wrong++;
-        }
+        char row[ROW_BYTES];
+        render_row(obstacle, row);
+        struct table *table = strcmp(notes.line, row) == 0 ? &notes : &manual;
+        assert_string_equal(table->line, row);
+        read_line(table);
     }
-    assert_int_equal(wrong, 0);
-    assert_int_equal(rows, WAIT_OBSTACLES - 1);
+    assert_string_equal(manual.line, "\n");
+    assert_string_equal(notes.line, "\n");
+    assert_int_equal(fclose(manual.page), 0);
+    assert_int_equal(fclose(notes.page), 0);
 }
 
 static void test_the_limits_are_as_long_as_the_manual_says(void **state)
@@ -127,7 +126,7 @@ static void test_the_limits_are_as_long_as_the_manual_says(void **state)
 
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_the_docs_have_each_row_of_the_table_once),
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_the_docs_have_each_row_once_and_in_order),
                                        cmocka_unit_test(test_the_limits_are_as_long_as_the_manual_says)};
     return cmocka_run_group_tests(tests, nullptr, nullptr);
 }
