@@ -198,8 +198,8 @@
  * each declarer's name, so that the timetable is not deleted while they use it. Past it: further declarers share one
  * entry that none of them can withdraw, so the timetable stays until that entry is stale. */
 #define LIMIT_UNLISTED         256u
-/* Timetables of one job whose hosts' requests are remembered, to detect that the hosts disagree. Past it: the one whose
- * next firing is earliest is forgotten. */
+/* Timetables of one job whose hosts' requests are remembered, to detect that the hosts disagree. Past it: one is
+ * forgotten, preferably one that has missed a firing (see `find_room`). */
 #define LIMIT_SIDES            6u
 /* Records of firings in a schedule's ledger. Past it: the oldest closed one is dropped. */
 #define LIMIT_FIRINGS          256u
