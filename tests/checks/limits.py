@@ -11,7 +11,7 @@ import re
 import sys
 
 TOP = pathlib.Path(__file__).resolve().parents[2]
-PAGES = (TOP / "docs/reference/limits.md", TOP / "docs/reference/metrics.md", TOP / "docs/internals/limits.md")
+PAGES = [TOP / "docs" / page for page in ("reference/limits.md", "reference/metrics.md", "reference/settings.md", "internals/limits.md")]
 PLACES = TOP / "tests/checks/limits_in_openapi.txt"
 DEFINE = re.compile(r"^#define (LIMIT_[A-Z0-9_]+) +(.+)$")
 UNITS = {"KiB": 1 << 10, "MiB": 1 << 20, "GiB": 1 << 30, "ms": 1, "s": 1000, "hour": 3_600_000, "days": 86_400_000}
