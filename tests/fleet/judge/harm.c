@@ -24,8 +24,6 @@ static const struct {
     {"5.reboot-raises-alert", nullptr, nullptr},
     {"6.problem-repeated", nullptr, nullptr},
     {"6.last-message-wrong", "problem-is-over", nullptr},
-    /* The notifier has announced a problem of the nodes, and takes it back too early. No job is hidden. */
-    {"6.false-recovery", "cluster", nullptr},
 };
 
 bool breach_is_harm(const struct breach *breach)

@@ -1739,6 +1739,7 @@ static void breaches_are_sorted(void **state)
     assert_true(is_harm("5.false-cause", "single repeats-success"));
     assert_false(is_harm("6.last-message-wrong", "shown-ok problem-is-over"));
     assert_true(is_harm("6.last-message-wrong", "shown-failed"));
+    assert_true(is_harm("6.false-recovery", "cluster"));
 }
 
 int main(void)
