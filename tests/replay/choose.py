@@ -54,7 +54,8 @@ def build_movable_replay(build: pathlib.Path, folder: pathlib.Path) -> pathlib.P
     header = folder / VERSIONS.name
     calls = DEFINITION.sub(r"#define \1 moved_version(__FILE__, __LINE__, \2)", VERSIONS.read_text())
     header.write_text(f'#include "{HERE}/moved.h"\n{calls}')
-    cc = ["cc", "-std=gnu23", "-D_GNU_SOURCE", "-fzero-init-padding-bits=unions", "-O1", f"-I{SERVER}", "-include", header]
+    compiler = re.findall(r"^CMAKE_C_COMPILER:\w+=(.+)$", (build / "CMakeCache.txt").read_text(), re.MULTILINE)[0]
+    cc = [compiler, "-std=gnu23", "-D_GNU_SOURCE", "-fzero-init-padding-bits=unions", "-O1", f"-I{SERVER}", "-include", header]
     sources = [HERE / "replay.c", HERE / "moved.c"]
     sources += [file for file in SERVER.glob("core/**/*.c") if "RULES_VERSION_" in file.read_text()]
     libraries = [build / f"server/{name}/libbaton_{name}.a" for name in ("codec", "core", "base")]
@@ -97,7 +98,7 @@ def runs(build: pathlib.Path, folder: pathlib.Path, version: int) -> Iterator[pa
 
 def record(build: pathlib.Path, replay: pathlib.Path, version: int) -> None:
     uncaught = moves(version)
-    with tarfile.open(HERE / f"{version}.tar.xz", "w:xz") as archive:
+    with tarfile.open(HERE / f"{version}.tar.xz", "x:xz") as archive:  # never replaces a recording
         for run in runs(build, replay.parent, version):
             if failing_entry(replay, run, uncaught) == 0:  # most runs catch nothing new, and one replay shows that
                 continue
