@@ -4,6 +4,7 @@ import http.client
 import json
 import os
 import pathlib
+import re
 import shutil
 import socket
 import subprocess
@@ -14,9 +15,13 @@ from harness import Answer, check, unique, wait_for
 
 BARE = "location / { proxy_pass UPSTREAM; }"
 BUFFERING = "location / { proxy_pass UPSTREAM; proxy_ignore_headers X-Accel-Buffering; }"
-DOCUMENTED = "location / { proxy_pass UPSTREAM; proxy_http_version 1.1; proxy_set_header Host $http_host; }"
-NGINX_SUB_PATH = "location /baton/ { proxy_pass UPSTREAM/; }"
-HAPROXY_SUB_PATH = "http-request deny unless { path_reg ^/baton(/|$) }\n  http-request replace-path ^/baton/?(.*) /\\1"
+
+EXAMPLES = pathlib.Path(__file__).resolve().parents[2] / "deploy/proxies"
+NGINX_EXAMPLE = (EXAMPLES / "nginx.conf").read_text(encoding="utf-8")
+HAPROXY_EXAMPLE = (EXAMPLES / "haproxy.cfg").read_text(encoding="utf-8")
+DOCUMENTED = re.findall(r"^    location / \{.*?^    \}", NGINX_EXAMPLE, re.DOTALL | re.MULTILINE)[0].replace("http://baton;", "UPSTREAM;")
+NGINX_SUB_PATH = DOCUMENTED.replace("location / ", "location /baton/ ").replace("UPSTREAM;", "UPSTREAM/;")
+HAPROXY_SUB_PATH = "http-request deny unless { path_reg ^/baton(/|$) }\n  " + re.findall(r"http-request .*", HAPROXY_EXAMPLE)[0]
 
 
 class ReverseProxy:
@@ -97,20 +102,16 @@ http {{
 
 
 class Haproxy(ReverseProxy):
-    """The timeouts are those of Debian's haproxy.cfg."""
+    """The example's section, with other addresses and without TLS."""
 
     def __init__(self, node, rules=""):
         super().__init__()
+        section = re.sub(r"^ *(bind|server) .*\n", "", HAPROXY_EXAMPLE, flags=re.MULTILINE)
         self._start("haproxy", ["-db", "-f"], f"""
 global
   maxconn 100
-listen baton
-  mode http
-  timeout connect 5s
-  timeout client 50s
-  timeout server 50s
+{section}
   bind 127.0.0.1:{self.http_port}
-  option httpchk /health
   option log-health-checks
   {rules}
   server n1 127.0.0.1:{node.http_port} check
