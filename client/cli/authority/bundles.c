@@ -17,7 +17,7 @@ static bool url_read(struct authority *authority, const char *purpose, const cha
     return true;
 }
 
-/* The heartbeat's URL is kept apart from the receiver, so that a new receiver doesn't turn off the dead man's switch. */
+/* The heartbeat's URL is kept apart from the receiver, so that a new receiver leaves the dead man's switch on. */
 static bool heartbeat_set(struct authority *authority, const char *file)
 {
     char url[SECRET_BYTES_MAX + 1] = "";
