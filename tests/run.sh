@@ -112,7 +112,7 @@ build_sanitized() {
     folders=$(find tests/unit tests/e2e tests/faults tests/fuzz tests/openapi tests/rules tests/sim -name CMakeLists.txt |
         grep -vE '/(core|replica|installed)/' | sed 's/CMakeLists.txt$/all/')
     # shellcheck disable=SC2086 # a list of words
-    build asan batond client/all fleet_sim $folders
+    build asan batond client/all fleet_sim test_themisdb_handler $folders
 }
 
 # The commit's hash chooses the third, because a shallow clone cannot count commits.
