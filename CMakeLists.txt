@@ -24,7 +24,7 @@ if(CMAKE_VERSION VERSION_LESS 4.4)
     refuse_tool("CMake ${CMAKE_VERSION}")
 endif()
 cmake_minimum_required(VERSION 4.4)
-project(baton VERSION 1.2.0 LANGUAGES C)
+project(baton VERSION 1.3.0 LANGUAGES C)
 require_compiler(C)
 
 set(CMAKE_C_STANDARD 23) # client/lib, and the tests that stand for its users' programs, set an older one

@@ -481,7 +481,7 @@ BATON_PUBLIC enum baton_status baton_list(struct baton *client, const char *pref
 
 /* Returns the client's holder: `baton_options.holder`, or the host name. The string is valid as long as the client. */
 BATON_PUBLIC const char *baton_holder(const struct baton *client);
-/* Returns the version of the library as a static string, such as "1.2.0". */
+/* Returns the version of the library as a static string, such as "1.3.0". */
 BATON_PUBLIC const char *baton_version(void);
 
 #ifdef __cplusplus

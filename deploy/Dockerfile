@@ -67,7 +67,7 @@ COPY --from=build /baton /usr/local/bin/baton
 COPY --from=build /healthcheck.sh /usr/local/bin/healthcheck.sh
 COPY --from=build /LICENSE /NOTICES /licenses.md /usr/local/share/doc/baton/
 
-ARG VERSION=1.2.0
+ARG VERSION=1.3.0
 # The commit that it is built from: --build-arg REVISION="$(git rev-parse HEAD)"
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="baton" \

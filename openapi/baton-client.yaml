@@ -2,7 +2,7 @@
 openapi: 3.0.3
 info:
   title: baton
-  version: 1.2.0
+  version: 1.3.0
   description: |
     baton is a lock service that makes each firing of a scheduled job run on one host. This file is for code generators.
     The reference is baton.yaml, which every node shows at `/docs`. Only that file has the forms that some descriptions mention.

@@ -1,7 +1,7 @@
 openapi: 3.1.0
 info:
   title: baton
-  version: 1.2.0
+  version: 1.3.0
   summary: A small, durable, replicated lock service for scheduled jobs.
   license:
     name: Apache-2.0
@@ -2201,7 +2201,7 @@ paths:
             examples:
               full:
                 summary: The full form
-                value: {host: host-a, agent: main, version: 1.2.0, jobs: [nightly-backup]}
+                value: {host: host-a, agent: main, version: 1.3.0, jobs: [nightly-backup]}
               short:
                 summary: Nothing has changed
                 value: {host: host-a, agent: main, revision: 5f3a9c0e7b1d2468}
@@ -2288,7 +2288,7 @@ paths:
                         since: "2026-02-27T09:12:00.312Z"
                         last_seen_at: "2026-03-01T02:00:10.020Z"
                         last_down_at: null
-                        version: 1.2.0
+                        version: 1.3.0
                         drained: false
                         drain: null
                         job_count: 1
@@ -2301,7 +2301,7 @@ paths:
                             since: "2026-02-27T09:12:00.312Z"
                             last_seen_at: "2026-03-01T02:00:10.020Z"
                             last_down_at: null
-                            version: 1.2.0
+                            version: 1.3.0
                             job_count: 1
                     next: null
         "400": {$ref: "#/components/responses/BadQuery"}
@@ -3071,14 +3071,14 @@ paths:
                         raft: "n1.example.org:7421"
                         reachable: true
                         match_index: 4711
-                        version: 1.2.0
+                        version: 1.3.0
                       - name: n4
                         role: standby
                         http: "n4.example.org:7420"
                         raft: "n4.example.org:7421"
                         reachable: true
                         match_index: 2048
-                        version: 1.2.0
+                        version: 1.3.0
                     change: {name: n4, state: joining}
                     token_role: read
         "400": {$ref: "#/components/responses/BadQuery"}
@@ -3754,7 +3754,7 @@ components:
                 commit_index: 1042
                 applied_index: 1042
                 members: [n1, n2, n3]
-                version: 1.2.0
+                version: 1.3.0
                 uptime_ms: 86400000
                 reasons: ["member_unreachable: n3 can't be reached from this node: check that it is running."]
                 details:
@@ -3784,7 +3784,7 @@ components:
                 commit_index: 1042
                 applied_index: 1042
                 members: [n1, n2, n3]
-                version: 1.2.0
+                version: 1.3.0
                 uptime_ms: 86400000
                 reasons: ["no_leader: No leader is known. Start the other nodes, or look why they can't be reached."]
                 details:

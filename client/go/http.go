@@ -176,7 +176,7 @@ func (s *session) send(ctx context.Context, endpoint string, req request, onCont
 	if err != nil {
 		return nil, &failure{why: err.Error()}
 	}
-	outgoing.Header.Set("User-Agent", "baton-go/1.2.0")
+	outgoing.Header.Set("User-Agent", "baton-go/1.3.0")
 	if body != nil {
 		outgoing.Header.Set("Content-Type", "application/json")
 	}

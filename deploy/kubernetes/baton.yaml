@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: baton
     app.kubernetes.io/name: baton
-    app.kubernetes.io/version: 1.2.0
+    app.kubernetes.io/version: 1.3.0
   name: baton-membership
 spec:
   podSelector:
@@ -29,7 +29,7 @@ metadata:
   labels:
     app.kubernetes.io/name: baton
     app.kubernetes.io/instance: baton
-    app.kubernetes.io/version: "1.2.0"
+    app.kubernetes.io/version: "1.3.0"
 spec:
   podSelector:
     matchLabels:
@@ -74,7 +74,7 @@ metadata:
   labels:
     app.kubernetes.io/name: baton
     app.kubernetes.io/instance: baton
-    app.kubernetes.io/version: "1.2.0"
+    app.kubernetes.io/version: "1.3.0"
 spec:
   maxUnavailable: 1
   selector:
@@ -88,7 +88,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: baton
     app.kubernetes.io/name: baton
-    app.kubernetes.io/version: 1.2.0
+    app.kubernetes.io/version: 1.3.0
   name: baton-membership
 ---
 # For the envFrom of a job's pod, which mounts the CA.
@@ -99,7 +99,7 @@ metadata:
   labels:
     app.kubernetes.io/name: baton
     app.kubernetes.io/instance: baton
-    app.kubernetes.io/version: "1.2.0"
+    app.kubernetes.io/version: "1.3.0"
 data:
   BATON_ENDPOINT: http://baton.baton.svc:7420
 ---
@@ -110,7 +110,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: baton
     app.kubernetes.io/name: baton
-    app.kubernetes.io/version: 1.2.0
+    app.kubernetes.io/version: 1.3.0
   name: baton-membership
 rules:
   - apiGroups: [apps]
@@ -124,7 +124,7 @@ metadata:
   labels:
     app.kubernetes.io/instance: baton
     app.kubernetes.io/name: baton
-    app.kubernetes.io/version: 1.2.0
+    app.kubernetes.io/version: 1.3.0
   name: baton-membership
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -142,7 +142,7 @@ metadata:
   labels:
     app.kubernetes.io/name: baton
     app.kubernetes.io/instance: baton
-    app.kubernetes.io/version: "1.2.0"
+    app.kubernetes.io/version: "1.3.0"
 spec:
   type: ClusterIP
   selector:
@@ -161,7 +161,7 @@ metadata:
   labels:
     app.kubernetes.io/name: baton
     app.kubernetes.io/instance: baton
-    app.kubernetes.io/version: "1.2.0"
+    app.kubernetes.io/version: "1.3.0"
     baton/metrics: "true"
 spec:
   clusterIP: None
@@ -185,7 +185,7 @@ metadata:
   labels:
     app.kubernetes.io/name: baton
     app.kubernetes.io/instance: baton
-    app.kubernetes.io/version: "1.2.0"
+    app.kubernetes.io/version: "1.3.0"
 spec:
   replicas: 1
   revisionHistoryLimit: 1
@@ -223,7 +223,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 10
             failureThreshold: 1
-          image: localhost/baton:1.2.0
+          image: localhost/baton:1.3.0
           imagePullPolicy: IfNotPresent
           env:
             - name: BATON_ENDPOINT
@@ -253,7 +253,7 @@ metadata:
   labels:
     app.kubernetes.io/name: baton
     app.kubernetes.io/instance: baton
-    app.kubernetes.io/version: "1.2.0"
+    app.kubernetes.io/version: "1.3.0"
 spec:
   replicas: 3
   serviceName: baton-peers
@@ -294,7 +294,7 @@ spec:
       terminationGracePeriodSeconds: 60
       containers:
         - name: batond
-          image: localhost/baton:1.2.0
+          image: localhost/baton:1.3.0
           imagePullPolicy: IfNotPresent
           # The first ones found the cluster together, and come back as new members when their volume was lost; the others join.
           # The data of a removed member is discarded, unless the member was removed while in this pod: that removal must last.

@@ -32,7 +32,7 @@ spec:
               type: RuntimeDefault
           initContainers:
             - name: baton
-              image: localhost/baton:1.2.0
+              image: localhost/baton:1.3.0
               command: [cp, /usr/local/bin/baton, /baton/]
               resources:
                 requests:

@@ -10,4 +10,4 @@ resources:
 images:
   - name: localhost/baton
     newName: localhost/baton
-    newTag: 1.2.0
+    newTag: 1.3.0

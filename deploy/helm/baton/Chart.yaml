@@ -2,8 +2,8 @@ apiVersion: v2
 name: baton
 description: A replicated lock service that gives each firing of a job to exactly one node
 type: application
-version: 1.2.0
-appVersion: "1.2.0"
+version: 1.3.0
+appVersion: "1.3.0"
 kubeVersion: ">=1.27.0-0"
 keywords: [lock, lease, scheduler, cron, raft]
 annotations:
