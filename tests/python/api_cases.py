@@ -476,6 +476,21 @@ class Sync(Case):
         with unittest.mock.patch("baton_client._connection.SHARED_FOR", 0):
             self.assertIsNot(connection_of_a_call(), first)
 
+    @unittest.mock.patch("baton_client._idle.time", types.SimpleNamespace(monotonic=lambda: 0, sleep=time.sleep))
+    @unittest.mock.patch("baton_client._connection.SHARED_FOR", 3600)
+    @unittest.mock.patch.multiple("baton_client._idle", HANDSHAKE_GAP=3600, _next_handshake=0)
+    def test_a_call_that_waits_for_its_handshake_gets_the_next_idle_connection(self):
+        idle, config = baton_client._idle, client._config
+        self.assertIsNone(idle.await_handshake(config, 0, 60), "a lone call connects at once")
+        self.assertIsNone(idle.await_handshake(config, 0, 0), "so does one without patience")
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            waiting = pool.submit(idle.await_handshake, config, 0, 600)
+            self.until(lambda: idle._waiting)
+            client.withdraw(self.name)
+            connection = waiting.result(60)
+        self.addCleanup(connection.end)
+        self.assertEqual((bool(connection.sock), idle._expiries, idle._waiting), (True, {}, {}))
+
     def test_a_thread_finishes_the_response_that_the_caller_began_to_read(self):
         from baton_client._exchange import Connection, Exchange, Message, now
 

@@ -6,6 +6,7 @@ It takes no mutex, which a fork or a signal handler could find held. Whoever pop
 from __future__ import annotations
 
 import atexit
+import contextlib
 import math
 import os
 import threading
@@ -16,9 +17,12 @@ from ._config import Config
 from ._connection import Connection
 
 KEEP_FOR = 1.0
+HANDSHAKE_GAP = 0.01  # a few times the CPU time of a TLS handshake
 
 _expiries: dict[Connection, float] = {}  # by time.monotonic(), oldest first
 _is_closing = threading.Lock()  # held while the thread runs that closes them
+_waiting: dict[threading.Lock, bool] = {}  # whoever pops one of these locks may release it, to wake a thread in `await_handshake`
+_next_handshake = 0.0  # by time.monotonic()
 
 
 def keep(connection: Connection) -> None:
@@ -26,6 +30,8 @@ def keep(connection: Connection) -> None:
         connection.end()  # the server has closed it, or a new lookup is due, or it may belong to one event loop
         return
     _expiries[connection] = time.monotonic() + KEEP_FOR
+    with contextlib.suppress(KeyError):
+        _waiting.popitem()[0].release()  # the newest, whose own handshake is furthest away
     if _is_closing.acquire(blocking=False):
         try:
             threading.Thread(target=_close_in_time, name="baton-idle", daemon=True).start()
@@ -44,6 +50,23 @@ def take(config: Config, index: int) -> Connection | None:
                 return connection
             connection.end()
     return None
+
+
+def await_handshake(config: Config, index: int, patience: float) -> Connection | None:
+    """Waits for this call's turn to make a TLS handshake, but at most for `patience`. Returns a connection if one becomes idle meanwhile.
+
+    Calls that come at once thus share a few connections. On a slow network none is free in time, and all connect."""
+    global _next_handshake
+    until = min(max(_next_handshake, time.monotonic()), time.monotonic() + patience)
+    _next_handshake = until + HANDSHAKE_GAP
+    has_news, connection = threading.Lock(), None
+    has_news.acquire()
+    while connection is None and (left := until - time.monotonic()) > 0:
+        _waiting[has_news] = True
+        has_news.acquire(timeout=left)
+        _waiting.pop(has_news, None)
+        connection = take(config, index)
+    return connection
 
 
 def close_all(expired_by: float = math.inf) -> None:
@@ -66,6 +89,7 @@ def _after_fork() -> None:
     """Closes the copies at once. Later, a daemon may have closed their descriptors and given the numbers to other files."""
     global _is_closing
     _is_closing = threading.Lock()
+    _waiting.clear()
     close_all()
 
 

@@ -40,6 +40,7 @@ class Session:
         self.may_block = may_block and not _green.may_be_patched()
         self.stopped = False
         self.idle: Connection | None = None
+        self._is_new = True  # later calls never wait for a handshake, because one of them may be a renewal
         self._wakeups = threading.Semaphore(0)  # a queue would block eventlet's loop, or be bound to the gevent loop of its creator
 
     def wake(self) -> None:
@@ -61,6 +62,9 @@ class Session:
     def call(self, message: Message, timeout: float, wait: float = 0, is_queued: Callable[[], bool] = lambda: True) -> Response:
         """Returns the first decisive response. The service may hold the request for `wait`, as long as `is_queued()` confirms it."""
         call = _Call(self, message, timeout, wait)
+        if self._is_new and self.may_block and self.config.endpoints[call.first].scheme == "https":
+            self.idle = _idle.take(self.config, call.first) or _idle.await_handshake(self.config, call.first, min(MAX_BLOCK, call.patience / 4))
+        self._is_new = False
         try:
             return call.run(is_queued)
         finally:
