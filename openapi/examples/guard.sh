@@ -189,8 +189,9 @@ is_outage() {
 # ask_through_outage METHOD PATH [CURL_OPTION...]: repeats the request until a node decides, OUTAGE_MS have passed since $began_ms or a
 # signal arrives. Once every node has failed, it sets $has_waited and slows down, because all hosts are asking at the same time.
 ask_through_outage() {
-    nodes=$(printf '%s\n' "$endpoints" | wc -w) tries=0 faults_in_a_row=0
+    tries=0 faults_in_a_row=0
     until ask "$@"; do
+        [ "$tries" -gt 0 ] || nodes=$(printf '%s\n' "$endpoints" | wc -w)
         tries=$((tries + 1)) waited_ms=$(($(now_ms) - began_ms))
         if is_outage; then faults_in_a_row=0; else faults_in_a_row=$((faults_in_a_row + 1)); fi
         if [ "$waited_ms" -ge "$patience_ms" ]; then
@@ -260,20 +261,20 @@ acquire() {
     token=$(number token)
     [ "$status" != 201 ] || [ -z "$token" ] || return 0
     [ -z "$signalled" ] || fail $TERMINATED "${skipped}a signal arrived"
-    why=$(reason)
     case $status in
     409)
         case $(string code) in # unlike a skip, these cost the firing
         grant_ended) fail $NOT_GRANTED "${skipped}the lock ended during an outage" ;;
         outside_window) [ -z "$has_waited" ] || fail $NOT_GRANTED "${skipped}the window closed during an outage" ;;
         esac
-        [ ! -t 2 ] || say "$skipped${why#"$skipped"}" # cron would mail this from every other host
-        exit $SKIPPED
+        [ -t 2 ] || exit $SKIPPED # cron would mail a message from every other host
+        why=$(reason)
+        fail $SKIPPED "$skipped${why#"$skipped"}"
         ;;
     429) ;;
-    4??) fail $NOT_GRANTED "${skipped}request refused: $why" ;;
+    4??) fail $NOT_GRANTED "${skipped}request refused: $(reason)" ;;
     esac
-    fail $NOT_GRANTED "${skipped}lock service unavailable: $why"
+    fail $NOT_GRANTED "${skipped}lock service unavailable: $(reason)"
 }
 
 # From the lock in $response: when the command has to be stopped, and when to renew. Counted from before the request, less 0.1 %
