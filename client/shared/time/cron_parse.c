@@ -53,9 +53,13 @@ struct parser {
 
 /* ---- tokens ---- */
 
-/* Consumes `word` if the input continues with it, in any letter case. Returns whether it did. */
-static bool take(struct parser *parser, const char *word)
+/* Consumes `word` if the input continues with it, in any letter case. Returns whether it did. Most words differ in the
+ * first character. Testing that first matters for lists, which are parsed for each computation. */
+static inline bool take(struct parser *parser, const char *word)
 {
+    if (tolower((unsigned char)parser->at[0]) != tolower((unsigned char)word[0])) {
+        return false;
+    }
     size_t len = strlen(word);
     bool is_there = strncasecmp(parser->at, word, len) == 0;
     parser->at += is_there ? len : 0;
