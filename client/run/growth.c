@@ -16,10 +16,8 @@ enum {
 /* Returns the earliest time of the job's next firing, or INT64_MAX if none is known. */
 static int64_t next_firing_ms(const struct growth *growth, int64_t now_ms)
 {
-    int64_t next_s;
     if (growth->has_timetable) {
-        return timetable_next(&growth->timetable, now_ms / CLOCK_SECOND_MS, &next_s) ? next_s * CLOCK_SECOND_MS
-                                                                                     : INT64_MAX;
+        return timetable_next_ms(&growth->timetable, now_ms / CLOCK_SECOND_MS);
     }
     return growth->period_ms != 0 ? (now_ms / growth->period_ms + 1) * growth->period_ms : INT64_MAX;
 }

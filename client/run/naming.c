@@ -113,15 +113,9 @@ bool naming_load_timetable(const struct baton_timetable *declaration, struct tim
 
 /* ---- the firing ---- */
 
-static int64_t next_firing_ms(const struct naming *naming, int64_t after_s)
-{
-    int64_t next_s = 0;
-    return timetable_next(&naming->timetable, after_s, &next_s) ? next_s * CLOCK_SECOND_MS : INT64_MAX;
-}
-
 int64_t naming_next_firing_ms(const struct naming *naming, const struct firing *firing, int64_t now_ms)
 {
-    return next_firing_ms(naming, MAX(firing->planned_ms, now_ms) / CLOCK_SECOND_MS);
+    return timetable_next_ms(&naming->timetable, MAX(firing->planned_ms, now_ms) / CLOCK_SECOND_MS);
 }
 
 static bool repeats(const struct timetable *timetable)
@@ -140,7 +134,7 @@ static int64_t default_window_end_ms(const struct naming *naming, const struct f
         return firing->planned_ms + TIMETABLE_AT_WINDOW_MS;
     }
     int64_t planned_s = firing->planned_ms / CLOCK_SECOND_MS;
-    int64_t end_ms = next_firing_ms(naming, planned_s);
+    int64_t end_ms = timetable_next_ms(&naming->timetable, planned_s);
     bool is_planned = timetable_fires_at(&naming->timetable, planned_s);
     return is_planned || end_ms > now_ms + UNPLANNED_WINDOW_MS ? end_ms : now_ms + UNPLANNED_WINDOW_MS;
 }

@@ -15,14 +15,11 @@ static int64_t next_firing_ms(const struct run *run, const struct baton_timetabl
     struct timetable timetable;
     struct zone zone;
     int64_t served_s;
-    int64_t next_s;
     if (!datetime_parse(run->firing.name, &served_s)) {
         served_s = run->firing.planned_ms / CLOCK_SECOND_MS;
     }
     served_s = MIN(served_s, (now_ms + TIMETABLE_EARLY_MS) / CLOCK_SECOND_MS); /* --occurrence may be far ahead */
-    bool has_next =
-        naming_load_timetable(declaration, &timetable, &zone) && timetable_next(&timetable, served_s, &next_s);
-    return has_next ? next_s * CLOCK_SECOND_MS : INT64_MAX;
+    return naming_load_timetable(declaration, &timetable, &zone) ? timetable_next_ms(&timetable, served_s) : INT64_MAX;
 }
 
 static bool has_group(const json_t *object)

@@ -70,18 +70,12 @@ static void die_with(pid_t guard)
     }
 }
 
-static bool is_setsid(const char *program)
-{
-    const char *slash = strrchr(program, '/');
-    return strcmp(slash != nullptr ? slash + 1 : program, "setsid") == 0;
-}
-
 void process_become(const struct guard_setup *setup, pid_t guard)
 {
     die_with(guard);
     cgroup_join(&setup->cgroup);
     bool gets_group = setup->options.note_group != nullptr && setup->options.note_group(setup->options.held_fd);
-    if (gets_group && !is_setsid(setup->options.command[0])) { /* setsid creates the group itself */
+    if (gets_group && strcmp(basename(setup->options.command[0]), "setsid") != 0) { /* setsid creates its own */
         (void)setpgid(0, 0);
     }
     restore_signals(setup->options.heritage);

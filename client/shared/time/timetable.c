@@ -307,6 +307,12 @@ bool timetable_next(const struct timetable *timetable, int64_t after_s, int64_t 
     return true;
 }
 
+int64_t timetable_next_ms(const struct timetable *timetable, int64_t after_s)
+{
+    int64_t next_s;
+    return timetable_next(timetable, after_s, &next_s) ? next_s * 1000 : INT64_MAX;
+}
+
 bool timetable_latest(const struct timetable *timetable, int64_t after_s, int64_t until_s, int64_t *latest_s)
 {
     if (timetable_is_list(timetable)) {

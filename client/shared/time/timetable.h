@@ -53,6 +53,9 @@ bool timetable_mark_dst(struct timetable *timetable, const char *text, int64_t a
 /* Finds the first firing after `after_s`. Returns false if there is none in the years that the zone covers. */
 bool timetable_next(const struct timetable *timetable, int64_t after_s, int64_t *next_s);
 
+/* Returns that firing in milliseconds, or INT64_MAX if there is none. */
+int64_t timetable_next_ms(const struct timetable *timetable, int64_t after_s);
+
 /* Finds the last firing in (`after_s`, `until_s`]. Returns false if there is none. */
 bool timetable_latest(const struct timetable *timetable, int64_t after_s, int64_t until_s, int64_t *latest_s);
 
