@@ -21,7 +21,7 @@ from crowd import Crowd
 from harness import STARTED, Cluster, Node, check, equal, wait_for
 
 SIZES = (1000, 10000)
-SHAPES = ("one YAML file", "included files", "crontabs")
+SHAPES = ("one YAML file", "included files", "crontabs", "included files with lists")
 JOBS_PER_FILE = 10
 GRANTED_EVERY = 20  # in the busy minute, another host has already run all other jobs
 BATCH = 500
@@ -40,6 +40,12 @@ def idle_job(number: int, began_s: float) -> Job:
     if number % 10 == 9:
         return job | {"after": f"job-{number - 1}"}
     return job | {"cron": f"{number % 60} {hour} {days}", "timezone": zone} | ({"hosts": "each"} if number % 10 == 3 else {})
+
+
+def with_list(job: Job) -> Job:
+    """Gives the job eight expressions, which differ in their minutes."""
+    minute, rest = job["cron"].split(" ", 1)
+    return job | {"cron": "; ".join(f"{(int(minute) + 7 * number) % 60} {rest}" for number in range(8))}
 
 
 def crontab_text(jobs: list[Job]) -> str:
@@ -75,6 +81,8 @@ class Site:
         if self.shape == "one YAML file":
             self.put("agent.yaml", json.dumps({**self.settings, "jobs": jobs}, indent=1))
             return
+        if self.shape == "included files with lists":
+            jobs = [with_list(job) if "cron" in job else job for job in jobs]
         self.put("agent.yaml", json.dumps(self.settings | {"include": "jobs/*"}))
         for first in range(0, len(jobs), JOBS_PER_FILE):
             part = jobs[first : first + JOBS_PER_FILE]
@@ -175,6 +183,8 @@ def measure(rounds: int, against_baton: str | None) -> dict[str, dict[str, list[
     results: dict[str, dict[str, list[float]]] = {}
     for _ in range(min(rounds, ROUNDS_MAX)):
         for shape, size, build in ((shape, size, build) for shape in SHAPES for size in SIZES for build in builds):
+            if build and "lists" in shape:  # the other build may not know them
+                continue
             STARTED.clear()  # whose logs a failure shows
             for figure, value in measure_case(shape, size, builds[build]).items():
                 results.setdefault(f"{size:,} jobs, {shape}{build}", {}).setdefault(figure, []).append(value)

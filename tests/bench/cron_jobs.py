@@ -1,6 +1,7 @@
 """What the hosts of a job with a timetable do, one step at a time: acquires, renewals, `baton run` and guard.sh.
 
-Each build has three nodes without TLS, and its leader is asked. The builds take short turns, so that noise hits them alike."""
+Each build has three nodes without TLS, and its leader is asked. The builds take short turns, so that noise hits them alike.
+This build also takes part with lists of expressions."""
 
 import contextlib
 import datetime
@@ -16,14 +17,17 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 import cpu
+import harness
 import many_ids
 import systems
 from crowd import Crowd
 from harness import NO_CLIENT_FILE, STARTED, Cluster, Node, check, equal, post_bytes, unique, wait_for
 from status import held_locks
+from timetables import idle_expressions
 
 JOBS = 100  # in a turn
 BATCHES = (10, 1000)
+LIST_SIZES = (2, 8)
 DAYS = 4  # by the last one, a disagreement between hosts has settled
 ZONE = "Europe/Berlin"
 TTL_MS = 3600000
@@ -31,25 +35,22 @@ GUARD = "openapi/examples/guard.sh"
 DUE = datetime.datetime.now(zoneinfo.ZoneInfo(ZONE)).replace(hour=12, minute=0, second=0, microsecond=0) - datetime.timedelta(days=1)
 
 Figures = dict[str, float]
-Encoder = Callable[[str, str, int, int | None], bytes]
+Fields = dict[str, str]
+Encoder = Callable[[str, Fields, Fields], bytes]
 
 
-def fields_of(host: str, minute: int, days_ago: int | None) -> dict[str, str]:
+def fields_of(host: str, minute: int, days_ago: int | None) -> Fields:
     """Without `days_ago`, the service names the firing."""
     named = {} if days_ago is None else {"occurrence": (DUE + datetime.timedelta(days=-days_ago, minutes=minute)).isoformat()}
     return {"holder": host, **named}
 
 
-def timetable_of(minute: int) -> dict[str, str]:
-    return {"cron": f"{minute} {DUE.hour} * * *", "timezone": ZONE}
+def as_json(job: str, fields: Fields, timetable: Fields) -> bytes:
+    return post_bytes(f"/locks/{job}", {**fields, "ttl_ms": TTL_MS, "timetable": timetable})
 
 
-def as_json(job: str, host: str, minute: int, days_ago: int | None) -> bytes:
-    return post_bytes(f"/locks/{job}", {**fields_of(host, minute, days_ago), "ttl_ms": TTL_MS, "timetable": timetable_of(minute)})
-
-
-def as_form(job: str, host: str, minute: int, days_ago: int | None) -> bytes:
-    text = urllib.parse.urlencode({**fields_of(host, minute, days_ago), "ttl": "1h", **timetable_of(minute)})
+def as_form(job: str, fields: Fields, timetable: Fields) -> bytes:
+    text = urllib.parse.urlencode({**fields, "ttl": "1h", **timetable})
     head = f"POST /locks/{job} HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/x-www-form-urlencoded"
     return f"{head}\r\nContent-Length: {len(text)}\r\n\r\n{text}".encode()
 
@@ -60,6 +61,15 @@ class Build:
     leader: Node
     baton: str
     guard: pathlib.Path | None
+    expressions: int
+
+    def timetable(self, minute: int = 0) -> Fields:
+        more = idle_expressions(self.expressions - 1, ZONE)
+        return {"cron": "; ".join([f"{minute} {DUE.hour} * * *", *more]), "timezone": ZONE}
+
+    def acquires(self, encode: Encoder, jobs: list[str], host: str, days_ago: int | None, minute: int = 0) -> list[bytes]:
+        fields, timetable = fields_of(host, minute, days_ago), self.timetable(minute)
+        return [encode(job, fields, timetable) for job in jobs]
 
     def clocks_s(self) -> Figures:
         children = resource.getrusage(resource.RUSAGE_CHILDREN)
@@ -98,13 +108,13 @@ def new_jobs(count: int) -> list[str]:
 
 def acquires(build: Build, name: str, encode: Encoder) -> Iterator[tuple[str, Figures]]:
     def ask(host: str, days_ago: int | None, *statuses: int) -> Figures:
-        return build.ask([encode(job, host, 0, days_ago) for job in jobs], *statuses)
+        return build.ask(build.acquires(encode, jobs, host, days_ago), *statuses)
 
     jobs = new_jobs(JOBS)
     yield f"{name}, granted, a new job", ask("a", DAYS, 201)
     for days_ago in range(DAYS - 1, 0, -1):
         build.release_all()
-        build.ask([encode(job, "a", 0, days_ago) for job in jobs], 201, connections=32)
+        build.ask(build.acquires(encode, jobs, "a", days_ago), 201, connections=32)
     build.release_all()
     yield f"{name}, granted", ask("a", None, 201)
     yield f"{name}, refused, a new host", ask("b", None, 409)
@@ -118,7 +128,7 @@ def disagreements(build: Build) -> Iterator[tuple[str, Figures]]:
     for day in range(1, DAYS + 1):
         seen = []
         for host, minute in (("a", 0), ("b", 30)):
-            requests = [as_json(job, host, minute, DAYS - day + 1) for job in jobs]
+            requests = build.acquires(as_json, jobs, host, DAYS - day + 1, minute)
             seen.append(build.ask(requests, 201, 422, connections=1 if day in (1, DAYS) else 32))
             build.release_all()
         if day in (1, DAYS):
@@ -126,7 +136,7 @@ def disagreements(build: Build) -> Iterator[tuple[str, Figures]]:
 
 
 def renewals(build: Build) -> Iterator[tuple[str, Figures]]:
-    build.ask([as_json(job, "a", 0, None) for job in new_jobs(max(BATCHES))], 201, connections=32)
+    build.ask(build.acquires(as_json, new_jobs(max(BATCHES)), "a", None), 201, connections=32)
     locks = list(held_locks(build.leader))
     yield "a renewal", build.ask([post_bytes(f"/locks/{job}/renew", {"token": token}) for job, token in locks[:JOBS]], 200)
     for size in BATCHES:
@@ -137,7 +147,7 @@ def renewals(build: Build) -> Iterator[tuple[str, Figures]]:
 
 
 def commands(build: Build) -> Iterator[tuple[str, Figures]]:
-    timetable = ["--cron", timetable_of(0)["cron"], "--timezone", ZONE]
+    timetable = ["--cron", build.timetable()["cron"], "--timezone", ZONE]
     runs = [[build.baton, "run", job, *timetable, "-E", "75", "--", "true"] for job in new_jobs(10)]
     yield "baton run, granted", build.run(runs)
     yield "baton run, skipped", build.run(runs, 75)
@@ -157,13 +167,13 @@ def steps(build: Build) -> Iterator[tuple[str, Figures]]:
 
 
 @contextlib.contextmanager
-def started(batond: str, baton: str, checkout: str | pathlib.Path | None) -> Iterator[Build]:
+def started(batond: str, baton: str, checkout: str | pathlib.Path | None, expressions: int = 1) -> Iterator[Build]:
     with Cluster(default_timing=True) as cluster:
         for node in cluster.nodes:
             node.binary = batond
-        leader = cluster.start().leader()
-        wait_for(lambda: leader.acquire(unique("job"), timetable=timetable_of(0)).status == 201, "the cluster takes timetables")
-        yield Build(cluster, leader, baton, None if checkout is None else pathlib.Path(checkout, GUARD))
+        build = Build(cluster, cluster.start().leader(), baton, None if checkout is None else pathlib.Path(checkout, GUARD), expressions)
+        wait_for(lambda: build.leader.acquire(unique("job"), timetable=build.timetable()).status == 201, "the cluster takes timetables")
+        yield build
 
 
 def measure(rounds: int, against: str | None, against_baton: str | None, checkouts: list[str]) -> dict[str, dict[str, list[float]]]:
@@ -173,6 +183,8 @@ def measure(rounds: int, against: str | None, against_baton: str | None, checkou
     with contextlib.ExitStack() as stack:
         builds = {name: stack.enter_context(started(*programs, next(iter(checkouts), None) if name else systems.REPOSITORY))
                   for name, programs in many_ids.builds(against, against_baton).items()}  # fmt: skip
+        for size in LIST_SIZES:
+            builds[f", a list of {size}"] = stack.enter_context(started(harness.BATOND, harness.BATON, systems.REPOSITORY, size))
         for number in range(rounds):
             turns = {name: steps(build) for name, build in list(builds.items())[:: -1 if number % 2 else 1]}
             for seen in itertools.zip_longest(*turns.values()):

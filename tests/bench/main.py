@@ -22,6 +22,7 @@ import host_report
 import idle_agents
 import job_output
 import many_ids
+import outage
 import package_calls
 import report
 import rolling
@@ -36,7 +37,8 @@ import views
 import worst_requests
 
 PARTS = ("compare", "growth", "memory", "renewals", "stalls", "timetables", "worst-requests", "profile", "agent-starts", "agent-skips", "agent-skips-10x",
-         "agent-size", "run-skips", "cron-jobs", "idle-agents", "status", "many-ids", "job-output", "rolling", "report", "views", "package-calls", *storm.SCENES)
+         "agent-size", "run-skips", "cron-jobs", "outage", "idle-agents", "status", "many-ids", "job-output", "rolling", "report", "views",
+         "package-calls", *storm.SCENES)
 
 
 def parse():
@@ -102,6 +104,7 @@ def main():
         "views": lambda: views.measure(options.rounds, options.against, options.against_baton),
         "run-skips": lambda: skips.measure(options.rounds, options.against_baton),
         "cron-jobs": lambda: cron_jobs.measure(options.rounds, options.against, options.against_baton, options.against_packages),
+        "outage": outage.measure,
         **{scene: functools.partial(storm.measure, scene, options.rounds, not options.no_peers, options.against) for scene in storm.SCENES},
     }
     results = {"run": describe(options)}

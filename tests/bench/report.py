@@ -11,7 +11,7 @@ FIGURES = {"per_s": "requests/s", "p50_ms": "p50 ms", "p99_ms": "p99 ms", "leade
            "flushes": "flushes", "rss_mb": "RSS MB"}  # fmt: skip
 SCENES = {"expiry": "100,000 locks expire in a second", "waiters": "10,000 wait for one lock", "kept_waiters": "… on kept connections",
           "tls_waiters": "… with TLS", "everything": "load, snapshot, handshakes, dashboards, readers",
-          "timetables": "100,000 timetables are due in one second"}  # fmt: skip
+          "timetables": "100,000 timetables are due in one second", "lists": "… lists of eight expressions"}  # fmt: skip
 TURNS = {"turns": "turns", "p999_ms": "p99.9 ms, at most", "longest_ms": "longest ms, at most", "longest_cpu_ms": "… of CPU time",
          "long": "turns of 5 ms and more", "long_by_cpu": "… of CPU time", "long_in_pauses": "… while a processor stood still",
          "ended_in_s": "first to last expiry, s", "stolen_ms": "steal time, ms", "snapshots": "snapshots",
@@ -158,7 +158,13 @@ def of_package_calls(results: dict[str, dict[str, dict[str, list[float]]]]) -> I
 
 
 def of_views(results: dict[str, dict[str, list[float]]]) -> Iterator[str]:
-    yield table("Views of a fleet", ["", "elapsed ms", "client's CPU, ms", "client's memory, MiB", "node's CPU, ms"],
+    heads = {"elapsed_ms": "elapsed ms", "cpu_ms": "client's CPU, ms", "peak_mib": "client's memory, MiB", "node_ms": "node's CPU, ms"}
+    yield table("Views of a fleet", ["", *heads.values()],
+                ([case, *(spread(figures.get(name)) for name in heads)] for case, figures in results.items()))  # fmt: skip
+
+
+def of_outage(results: dict[str, dict[str, list[float]]]) -> Iterator[str]:
+    yield table("From the end of an outage to a job's start", ["", "median, s", "last, s", "requests/s to the live node meanwhile"],
                 ([case, *map(spread, figures.values())] for case, figures in results.items()))  # fmt: skip
 
 
@@ -172,7 +178,7 @@ def text(results):
              "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips, "job-output": of_job_output,
              "agent-skips-10x": of_agent_skips, "worst-requests": of_worst_requests, "package-calls": of_package_calls,
              "idle-agents": of_idle_agents, "status": of_status, "many-ids": of_many_ids, "rolling": of_rolling, "report": of_host_report,
-             "views": of_views, "agent-size": of_agent_size, "cron-jobs": of_cron_jobs,
+             "views": of_views, "agent-size": of_agent_size, "cron-jobs": of_cron_jobs, "outage": of_outage,
              "stalls": of_stalls, "timetables": of_stalls, "profile": of_profile, **dict.fromkeys(storm.SCENES, of_storm)}  # fmt: skip
     head = "# Benchmark results\n\n" + "".join(f"- {name}: {value}\n" for name, value in results["run"].items())
     head += "\nThree numbers are the least, the median and the most of the rounds. CPU and flushes are those for one request.\n"

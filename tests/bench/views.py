@@ -1,7 +1,8 @@
 """What an operator looks at, with a usual fleet and one of ten times that size, on one node without TLS.
 
 A fleet has one host for every 20 jobs. Three agents list each job, and ten rolling jobs run on every host. Everything has run three times,
-and 3 % of the last runs have failed. Then all jobs fail, as in an outage, and the views that list problems are measured again."""
+and 3 % of the last runs have failed. Then all jobs run, which is when the searches are measured.
+They all fail, as in an outage, and the views that list problems are measured again."""
 
 import contextlib
 import functools
@@ -13,6 +14,7 @@ import shutil
 import subprocess
 import threading
 import time
+import urllib.request
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 
@@ -143,10 +145,17 @@ def run_notifier(fleet: Fleet) -> Figures:
     return figures
 
 
-def open_dashboard(fleet: Fleet) -> Figures:
-    command = ["node", str(WEB / "first_page.mjs"), f"http://127.0.0.1:{fleet.node.http_port}/"]
+def open_dashboard(fleet: Fleet, *search: str) -> Figures:
+    command = ["node", str(WEB / "timing.mjs"), f"http://127.0.0.1:{fleet.node.http_port}/", *search]
     figures: Figures = json.loads(subprocess.check_output(command, stdin=subprocess.DEVNULL))
     return figures
+
+
+def search_over_http(fleet: Fleet) -> Figures:
+    began = time.monotonic()
+    with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(f"http://127.0.0.1:{fleet.node.http_port}/status?search={max(fleet.jobs)}") as page:
+        equal(len(json.load(page)["jobs"]), 1, "the jobs that match")
+    return {"elapsed_ms": (time.monotonic() - began) * 1000}
 
 
 View = Callable[[Fleet], Figures]
@@ -162,6 +171,11 @@ OF_PROBLEMS: dict[str, View] = {
     **command_views(("status", ERROR)),
     "notifier": run_notifier,
     "dashboard": open_dashboard,
+}
+SEARCHES: dict[str, View] = {  # for the job that sorts last
+    "search of jobs over HTTP": search_over_http,
+    "search of jobs in the dashboard": lambda fleet: open_dashboard(fleet, "jobs", max(fleet.jobs)),
+    "search of locks in the dashboard": lambda fleet: open_dashboard(fleet, "locks", max(fleet.jobs)),
 }
 OF_RECORDS = command_views(("history patch-0", ERROR), ("history --since 7d", "patch-9"), ("report", "patch-9"))
 
@@ -189,6 +203,8 @@ def measure(rounds: int, against: str | None, against_baton: str | None) -> dict
             seen += take_turns(OF_PROBLEMS | OF_RECORDS, fleets, rounds)
             for fleet in fleets.values():
                 fleet.start_jobs(days_ago=0)
+            seen += take_turns(SEARCHES, fleets, rounds)
+            for fleet in fleets.values():
                 fleet.release_all(failing_percent=100)
             seen += take_turns({f"all fail: {name}": view for name, view in OF_PROBLEMS.items()}, fleets, rounds)
     results: dict[str, dict[str, list[float]]] = {}
