@@ -191,7 +191,6 @@ is_outage() {
 ask_through_outage() {
     tries=0 faults_in_a_row=0
     until ask "$@"; do
-        [ "$tries" -gt 0 ] || nodes=$(printf '%s\n' "$endpoints" | wc -w)
         tries=$((tries + 1)) waited_ms=$(($(now_ms) - began_ms))
         if is_outage; then faults_in_a_row=0; else faults_in_a_row=$((faults_in_a_row + 1)); fi
         if [ "$waited_ms" -ge "$patience_ms" ]; then
@@ -535,7 +534,8 @@ patience_ms=$((ttl_ms < 40000 ? ttl_ms / 4 : 10000)) # until the service counts 
 
 endpoints=$(split_urls "${BATON_ENDPOINT:-}") ca_file=${BATON_CA_FILE:-} token_file=${BATON_TOKEN_FILE:-} holder=${BATON_HOLDER:-}
 read_client_file
-endpoints=${endpoints:-http://127.0.0.1:7420}
+endpoints=${endpoints:-http://127.0.0.1:7420} nodes=0
+for _ in $endpoints; do nodes=$((nodes + 1)); done
 holder=${holder:-$(uname -n)}
 if [ -n "$token_file" ] && { [ ! -r "$token_file" ] || [ -d "$token_file" ]; }; then
     fail $NOT_GRANTED "guard.sh: can't read the API token in $token_file"

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 import marks
 from harness import check, equal, wait_for
 from runs import is_alive
-from test_examples import NOT_GRANTED, RUN, WAIT_IN_BACKGROUND, Scene, last_run
+from test_examples import NOT_GRANTED, RUN, WAIT_IN_BACKGROUND, Guard, Scene, last_run
 from test_tls import Authority
 from test_tokens import Guarded, TokenFile
 
@@ -25,6 +25,17 @@ LOSES_RESPONSES = f"""#!/bin/sh
 {shutil.which("curl")} "$@" >/dev/null
 exit 28
 """
+FAILS_ONCE = f"""#!/bin/sh
+mkdir "$HERE/failed" 2>/dev/null || exec {shutil.which("curl")} "$@"
+exit 7
+"""
+
+
+def replace_curl(guard: Guard, script: str) -> None:
+    curl = pathlib.Path(guard.path("curl"))
+    curl.write_text(script, "ascii")
+    curl.chmod(0o755)
+    guard.environment["PATH"] = f"{guard.directory}:{os.environ['PATH']}"
 
 
 @contextlib.contextmanager
@@ -92,10 +103,8 @@ def test_guard_sh_starts_nothing_with_a_grant_that_an_outage_has_outlasted() -> 
         revoked, closed = guards = [scene.guards(RUN)[0] for _ in range(2)]
         planned_s = int(time.time()) + 12
         for guard in guards:
-            curl = pathlib.Path(guard.path("curl"))
-            curl.write_text(LOSES_RESPONSES, "ascii")
-            curl.chmod(0o755)
-            guard.environment.update(PATH=f"{guard.directory}:{os.environ['PATH']}", BATON_TTL_MS="120000")
+            replace_curl(guard, LOSES_RESPONSES)
+            guard.environment["BATON_TTL_MS"] = "120000"
             guard.plan(planned_s, "--window", "3s").start()
         wait_for(lambda: all(scene.node.status(guard.schedule).json["held"] for guard in guards), "the locks are granted", pause=0.1)
         equal(scene.node.request("POST", f"/locks/{revoked.schedule}/revoke", {"actor": "alice", "reason": "wanted"}).status, 200, "revoke")
@@ -106,6 +115,14 @@ def test_guard_sh_starts_nothing_with_a_grant_that_an_outage_has_outlasted() -> 
             check(cause in guard.end(NOT_GRANTED), cause)
             equal(guard.read("ran"), None, "what ran")
         equal(last_run(scene.node, closed)["outcome"], "abandoned", "the run after the window")
+
+
+def test_for_guard_sh_one_failure_of_its_only_endpoint_is_an_outage() -> None:
+    with one_node_for_guard_sh() as scene:
+        guard = scene.guards(RUN)[0]
+        replace_curl(guard, FAILS_ONCE)
+        guard.plan(int(time.time()) - 60, "--window", "3s").start()
+        check("the window closed during an outage" in guard.end(NOT_GRANTED), "a lost firing is no silent skip")
 
 
 @marks.root
