@@ -478,18 +478,20 @@ class Sync(Case):
 
     @unittest.mock.patch("baton_client._idle.time", types.SimpleNamespace(monotonic=lambda: 0, sleep=time.sleep))
     @unittest.mock.patch("baton_client._connection.SHARED_FOR", 3600)
-    @unittest.mock.patch.multiple("baton_client._idle", HANDSHAKE_GAP=3600, _next_handshake=0)
+    @unittest.mock.patch("baton_client._idle.HANDSHAKE_GAP", 3600)
     def test_a_call_that_waits_for_its_handshake_gets_the_next_idle_connection(self):
-        idle, config = baton_client._idle, client._config
-        self.assertIsNone(idle.await_handshake(config, 0, 60), "a lone call connects at once")
-        self.assertIsNone(idle.await_handshake(config, 0, 0), "so does one without patience")
+        idle, own = baton_client._idle, baton_client.Client()
+        self.assertIsNone(idle.await_handshake(own._config, 0, 3600), "a lone call connects at once")
+        self.assertIsNone(idle.await_handshake(own._config, 0, 0.01), "the next one when its patience ends, even if the clock stands still")
         with concurrent.futures.ThreadPoolExecutor() as pool:
-            waiting = pool.submit(idle.await_handshake, config, 0, 600)
+            waiting = pool.submit(idle.await_handshake, own._config, 0, 60)
             self.until(lambda: idle._waiting)
             client.withdraw(self.name)
-            connection = waiting.result(60)
+            self.assertTrue(idle._waiting, "another client's connection is of no use")
+            own.withdraw(self.name)
+            connection = waiting.result()
         self.addCleanup(connection.end)
-        self.assertEqual((bool(connection.sock), idle._expiries, idle._waiting), (True, {}, {}))
+        self.assertEqual((connection.config, connection in idle._expiries, idle._waiting), (own._config, False, {}))
 
     def test_a_thread_finishes_the_response_that_the_caller_began_to_read(self):
         from baton_client._exchange import Connection, Exchange, Message, now

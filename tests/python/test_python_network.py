@@ -45,6 +45,30 @@ def test_https_through_a_proxy():
     node.kill()
 
 
+# No connection is kept, so that each request needs a handshake.
+PRINTS_ITS_HANDSHAKES = """
+import baton_client
+from baton_client import _connection, _idle, _session
+call, close = _session._Call.run, _connection.Connection.end
+def call_and_close(self, is_queued):
+    print(self.message.method, self.message.path.rpartition("/")[2].partition("?")[0])
+    response = call(self, is_queued)
+    self.session.idle = close(self.session.idle)
+    return response
+_session._Call.run, _idle.await_handshake = call_and_close, lambda *_: print("turn")
+baton_client.Client().lock("job")(int)()
+"""
+
+
+def test_an_acquire_and_a_release_take_turns_for_a_handshake_but_a_renewal_does_not():
+    issuer = Issuer("cluster CA")
+    node = https_node(issuer.issue("IP:127.0.0.1"))
+    node.start().wait_ready()
+    steps = run(directory(), *PYTHON, "-c", PRINTS_ITS_HANDSHAKES, PYTHONPATH=str(PACKAGE), BATON_ENDPOINT=node.url, BATON_CA_FILE=str(issuer.certificate))
+    equal(steps.splitlines(), ["turn", "POST job", "POST renew", "turn", "DELETE job"], "the steps")
+    node.kill()
+
+
 class Stutterer(FaultyProxy):
     """Stops in the middle of each response, for longer than the caller waits without a thread."""
 

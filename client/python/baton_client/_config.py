@@ -149,6 +149,7 @@ class Config:
         self.endpoints = [Endpoint.parse(text.strip(), self._ca_file is not None) for text in texts or [""]]
         self.preferred = 0  # the index of the endpoint that responded last
         self.has_reached_service = False
+        self.next_handshake = 0.0  # by time.monotonic(); see `_idle.await_handshake`
 
         self.holder = (_variable("BATON_HOLDER") or socket.gethostname()) if holder is None else holder
         if not re.fullmatch(r"[!-~]{1,256}", self.holder):

@@ -23,7 +23,7 @@ from ._resolver import NO_SUCH_HOST
 from ._wire import MAX_RESPONSE_BYTES, Incomplete, Reply, read_reply
 
 Json = dict[str, Any]
-READ_BYTES = 16384
+TLS_RECORD_BYTES = 16384  # a shorter read would leave data where no selector sees it
 CONTINUE_TIMEOUT = 0.5
 EXIT_TIMEOUT = 30.0  # only reached if reading the CA file hangs
 BOOTTIME = getattr(time, "CLOCK_BOOTTIME", None)
@@ -102,7 +102,9 @@ class Exchange(threading.Thread):
             return False
         with QUICK_SELECTOR() as selector:  # outside `try`, because a signal handler of the program may raise an exception here
             selector.register(sock, selectors.EVENT_READ)
-            while not self._unsent and now() < until and selector.select(until - now()) and self._receive_all():
+            while not self._unsent and now() < until and selector.select(until - now()) and self._receive_some():
+                if self._received.endswith(b"\r\n\r\n"):
+                    self._receive_some()  # with TLS, the body is a record of its own, and parsing the head twice is slow
                 try:
                     reply = read_reply(self._received, None)
                 except Incomplete:
@@ -113,14 +115,14 @@ class Exchange(threading.Thread):
                 return True
         return False
 
-    def _receive_all(self) -> bool:
-        """Returns whether more can come. With TLS, a response's head is a record of its own, which is not worth parsing alone."""
+    def _receive_some(self) -> bool:
+        """Returns whether more can come."""
         try:
-            while len(self._received) < MAX_RESPONSE_BYTES and (data := self.connection.sock.recv(READ_BYTES)):
-                self._received += data
+            data = self.connection.sock.recv(TLS_RECORD_BYTES)
         except OSError as error:
-            return isinstance(error, (BlockingIOError, ssl.SSLWantReadError))
-        return False
+            return isinstance(error, ssl.SSLWantReadError)
+        self._received += data
+        return bool(data) and len(self._received) < MAX_RESPONSE_BYTES
 
     def run(self) -> None:
         result: Response | BatonError

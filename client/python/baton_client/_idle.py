@@ -6,7 +6,6 @@ It takes no mutex, which a fork or a signal handler could find held. Whoever pop
 from __future__ import annotations
 
 import atexit
-import contextlib
 import math
 import os
 import threading
@@ -21,8 +20,7 @@ HANDSHAKE_GAP = 0.01  # a few times the CPU time of a TLS handshake
 
 _expiries: dict[Connection, float] = {}  # by time.monotonic(), oldest first
 _is_closing = threading.Lock()  # held while the thread runs that closes them
-_waiting: dict[threading.Lock, bool] = {}  # whoever pops one of these locks may release it, to wake a thread in `await_handshake`
-_next_handshake = 0.0  # by time.monotonic()
+_waiting: dict[threading.Lock, Config] = {}  # whoever pops one of these locks may release it, to wake a thread in `await_handshake`
 
 
 def keep(connection: Connection) -> None:
@@ -30,8 +28,7 @@ def keep(connection: Connection) -> None:
         connection.end()  # the server has closed it, or a new lookup is due, or it may belong to one event loop
         return
     _expiries[connection] = time.monotonic() + KEEP_FOR
-    with contextlib.suppress(KeyError):
-        _waiting.popitem()[0].release()  # the newest, whose own handshake is furthest away
+    _wake_newest(connection.config)
     if _is_closing.acquire(blocking=False):
         try:
             threading.Thread(target=_close_in_time, name="baton-idle", daemon=True).start()
@@ -56,17 +53,31 @@ def await_handshake(config: Config, index: int, patience: float) -> Connection |
     """Waits for this call's turn to make a TLS handshake, but at most for `patience`. Returns a connection if one becomes idle meanwhile.
 
     Calls that come at once thus share a few connections. On a slow network none is free in time, and all connect."""
-    global _next_handshake
-    until = min(max(_next_handshake, time.monotonic()), time.monotonic() + patience)
-    _next_handshake = until + HANDSHAKE_GAP
-    has_news, connection = threading.Lock(), None
-    has_news.acquire()
-    while connection is None and (left := until - time.monotonic()) > 0:
-        _waiting[has_news] = True
-        has_news.acquire(timeout=left)
-        _waiting.pop(has_news, None)
-        connection = take(config, index)
-    return connection
+    until = min(max(config.next_handshake, time.monotonic()), time.monotonic() + patience)
+    config.next_handshake = until + HANDSHAKE_GAP
+    while _wait_for_keep(config, until - time.monotonic()):
+        if connection := take(config, index):
+            return connection
+    return None
+
+
+def _wait_for_keep(config: Config, seconds: float) -> bool:
+    """Returns whether `keep` has woken this thread in time."""
+    wakeup = threading.Lock()
+    wakeup.acquire()
+    try:
+        _waiting[wakeup] = config
+        return seconds > 0 and wakeup.acquire(timeout=seconds)
+    finally:
+        _waiting.pop(wakeup, None)
+
+
+def _wake_newest(config: Config) -> None:
+    """That thread's own handshake is furthest away."""
+    for wakeup in reversed(list(_waiting)):
+        if _waiting.get(wakeup) is config and _waiting.pop(wakeup, None):
+            wakeup.release()
+            return
 
 
 def close_all(expired_by: float = math.inf) -> None:
