@@ -15,6 +15,10 @@
 #define MUST_CHECK                                __attribute__((warn_unused_result))
 #define PRINTF_LIKE(format_index, first_argument) __attribute__((format(printf, format_index, first_argument)))
 
+/* Put on a large local array in a hot path, if only the items that were written are read. Optimized builds would
+ * otherwise zero all of it at each call. */
+#define NOT_ZEROED __attribute__((uninitialized))
+
 [[noreturn]] void check_failed(const char *condition, const char *file, int line);
 
 #endif

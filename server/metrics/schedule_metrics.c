@@ -159,7 +159,7 @@ static void put_runs_without_policy(struct schedule_metrics *metrics, struct loc
                                     const struct labels *labels, struct slice schedule_id)
 {
     struct policy_view view = {.schedule_id = schedule_id, .policy = {.margin_ms = LIMIT_DEFAULT_MARGIN_MS}};
-    struct run_view runs[LIMIT_RUNS_PER_SCHEDULE + LIMIT_SLOTS];
+    struct run_view runs[LIMIT_RUNS_PER_SCHEDULE + LIMIT_SLOTS] NOT_ZEROED;
     size_t n = lock_table_runs(table, schedule_id, LIMIT_RUNS_PER_SCHEDULE, runs);
     for (size_t i = 0; i < n && !view.has_success; i++) {
         view.has_success =

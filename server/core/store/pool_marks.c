@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/check.h"
 #include "core/model/ledger.h"
 #include "core/store/fleet.h"
 #include "core/store/pools.h"
@@ -218,7 +219,7 @@ void pool_entry_mark(const struct lock_table *table, struct schedule_draft *draf
 {
     const struct rolling_image *rolling = &entry->rolling;
     const struct constraints *own = &rolling->constraints;
-    struct pool_mark marks[MARKS_MAX];
+    struct pool_mark marks[MARKS_MAX] NOT_ZEROED;
     struct marking marking = {.draft = draft, .entry = entry, .marks = marks};
     entry->has_grant = draft->image.n_grants > 0;
     if (rolling->participation != PARTICIPATION_NONE) {
