@@ -61,11 +61,10 @@ class Build:
     leader: Node
     baton: str
     guard: pathlib.Path | None
-    expressions: int
+    more_expressions: list[str]
 
     def timetable(self, minute: int = 0) -> Fields:
-        more = idle_expressions(self.expressions - 1, ZONE)
-        return {"cron": "; ".join([f"{minute} {DUE.hour} * * *", *more]), "timezone": ZONE}
+        return {"cron": "; ".join([f"{minute} {DUE.hour} * * *", *self.more_expressions]), "timezone": ZONE}
 
     def acquires(self, encode: Encoder, jobs: list[str], host: str, days_ago: int | None, minute: int = 0) -> list[bytes]:
         fields, timetable = fields_of(host, minute, days_ago), self.timetable(minute)
@@ -171,7 +170,8 @@ def started(batond: str, baton: str, checkout: str | pathlib.Path | None, expres
     with Cluster(default_timing=True) as cluster:
         for node in cluster.nodes:
             node.binary = batond
-        build = Build(cluster, cluster.start().leader(), baton, None if checkout is None else pathlib.Path(checkout, GUARD), expressions)
+        guard = None if checkout is None else pathlib.Path(checkout, GUARD)
+        build = Build(cluster, cluster.start().leader(), baton, guard, idle_expressions(expressions - 1, ZONE))
         wait_for(lambda: build.leader.acquire(unique("job"), timetable=build.timetable()).status == 201, "the cluster takes timetables")
         yield build
 

@@ -26,6 +26,17 @@ def stamp_command(job: str, home: pathlib.Path) -> Command:
     return ["sh", "-c", 'date +%s.%N >>"$0"', str(home / job)]
 
 
+def read_stamps(job: str, home: pathlib.Path) -> list[float]:
+    return list(map(float, (home / job).read_text().split())) if (home / job).exists() else []
+
+
+def stop_all(processes: list[subprocess.Popen[bytes]]) -> None:
+    for process in processes:
+        process.terminate()
+    for process in processes:
+        process.wait(60)
+
+
 def lines_of(*guard: str) -> Guards:
     return lambda jobs, cron, home: [[*guard, job, "--cron", cron, "--timezone", "UTC", "--", *stamp_command(job, home)] for job in jobs]
 
@@ -52,11 +63,12 @@ def one_outage(guards: Guards, job_count: int, hosts: int) -> dict[str, float]:
         environment = {**NO_CLIENT_FILE, "PATH": "/usr/bin:/bin", "BATON_ENDPOINT": ",".join(f"127.0.0.1:{node.http_port}" for node in cluster.nodes)}
         if guards is not agent_of:
             sleep_until(due_s)
+        processes: list[subprocess.Popen[bytes]] = []
+        stack.callback(stop_all, processes)
         for host in range(hosts):
             own = {"BATON_HOLDER": f"host-{host}", "STATE_DIRECTORY": str(systems.new_directory("state"))}
             for command in guards(jobs, daily_at(due_s)["cron"], home):
-                process = stack.enter_context(subprocess.Popen(command, env=environment | own, stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
-                stack.callback(process.terminate)
+                processes.append(subprocess.Popen(command, env=environment | own, stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
         sleep_until(due_s + OUTAGE_S / 2)
         requests, counted_s = count_requests(cluster), time.time()
         sleep_until(counted_s + OUTAGE_S / 2)
@@ -64,10 +76,10 @@ def one_outage(guards: Guards, job_count: int, hosts: int) -> dict[str, float]:
         repaired_s = time.time()
         for node in down:
             node.start()
-        wait_for(lambda: all((home / job).exists() for job in jobs), "every job has started", 120, pause=0.2)
-    stamps = [(home / job).read_text().split() for job in jobs]
+        wait_for(lambda: all(read_stamps(job, home) for job in jobs), "every job has started", 120, pause=0.2)
+    stamps = [read_stamps(job, home) for job in jobs]
     equal({len(runs) for runs in stamps}, {1}, "the runs of each job")
-    delays_s = [float(runs[0]) - repaired_s for runs in stamps]
+    delays_s = [runs[0] - repaired_s for runs in stamps]
     return {"median_s": statistics.median(delays_s), "last_s": max(delays_s), "per_s": per_s}
 
 

@@ -186,7 +186,9 @@ def take_turns(views: dict[str, View], fleets: dict[str, Fleet], rounds: int) ->
             for build, fleet in fleets.items():
                 used_s = cpu.used_seconds(fleet.node)
                 figures = view(fleet)
-                yield f"{name}, {len(fleet.jobs):,} jobs{build}", figures | {"node_ms": (cpu.used_seconds(fleet.node) - used_s) * 1000}
+                if not name.endswith("in the dashboard"):  # there, the node has also served the first page
+                    figures["node_ms"] = (cpu.used_seconds(fleet.node) - used_s) * 1000
+                yield f"{name}, {len(fleet.jobs):,} jobs{build}", figures
 
 
 def measure(rounds: int, against: str | None, against_baton: str | None) -> dict[str, dict[str, list[float]]]:
