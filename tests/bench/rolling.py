@@ -125,15 +125,16 @@ def measure(rounds: int, against: str | None) -> dict[str, dict[str, list[float]
     most = max(HOSTS)
     with Cluster() as cluster, Cluster() as before:
         cluster.start().leader()
+        builds = {"": cluster.nodes}
         if against is not None:
             for node in before.nodes:
                 node.binary = against
             before.start().leader()
+            builds[", baton before"] = before.nodes
         for _ in range(rounds):
-            for count in HOSTS:
-                seen.setdefault(f"{count} HTTP clients", []).append(http_round(cluster.nodes, count))
-            if against is not None:
-                seen.setdefault(f"{most} HTTP clients, baton before", []).append(http_round(before.nodes, most))
-            seen.setdefault(f"{most} HTTP clients in stages", []).append(http_round(cluster.nodes, most, is_staged=True))
+            for count, is_staged in [*((count, False) for count in HOSTS), (most, True)]:
+                for build, nodes in builds.items():  # each gets every round, because the rounds before make a round cost more
+                    case = f"{count} HTTP clients{' in stages' * is_staged}{build}"
+                    seen.setdefault(case, []).append(http_round(nodes, count, is_staged=is_staged))
             seen.setdefault(f"{AGENTS} agents", []).append(agent_round(cluster.nodes))
     return {case: {figure: [one[figure] for one in figures] for figure in figures[0]} for case, figures in seen.items()}
