@@ -1,7 +1,7 @@
 #!/bin/sh
-# Builds baton and measures it beside its peers; docs/reference/performance.md says what and how, and `--help` what can be chosen.
+# Builds baton and measures it beside its peers; docs/internals/benchmarks.md says what and how, and `--help` what can be chosen.
 #
-#   tests/bench/run.sh            all of it; leave the machine alone for half an hour
+#   tests/bench/run.sh            all of it; leave the machine alone for an hour
 #   tests/bench/run.sh --quick    only counts, which noise doesn't change, against their bounds: the CI's guard
 #
 # All data lies below build/bench, or below BATON_BENCH_DIR: that is the disk that is measured.
