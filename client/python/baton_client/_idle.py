@@ -75,7 +75,7 @@ def _wait_for_keep(config: Config, seconds: float) -> bool:
 def _wake_newest(config: Config) -> None:
     """That thread's own handshake is furthest away."""
     for wakeup in reversed(list(_waiting)):
-        if _waiting.get(wakeup) is config and _waiting.pop(wakeup, None):
+        if _waiting.get(wakeup) is config and _waiting.pop(wakeup, None) is not None:
             wakeup.release()
             return
 
