@@ -480,14 +480,15 @@ class Sync(Case):
     @unittest.mock.patch("baton_client._connection.SHARED_FOR", 3600)
     @unittest.mock.patch("baton_client._idle.HANDSHAKE_GAP", 3600)
     def test_a_call_that_waits_for_its_handshake_gets_the_next_idle_connection(self):
-        idle, own = baton_client._idle, baton_client.Client()
+        idle, own = baton_client._idle, baton_client.Client(timeout=60)
         self.assertIsNone(idle.await_handshake(own._config, 0, 3600), "a lone call connects at once")
         self.assertIsNone(idle.await_handshake(own._config, 0, 0.01), "the next one when its patience ends, even if the clock stands still")
         with concurrent.futures.ThreadPoolExecutor() as pool:
             waiting = pool.submit(idle.await_handshake, own._config, 0, 60)
             self.until(lambda: idle._waiting)
+            asleep = list(idle._waiting)
             client.withdraw(self.name)
-            self.assertTrue(idle._waiting, "another client's connection is of no use")
+            self.assertEqual(list(idle._waiting), asleep, "another client's connection wakes nobody")
             own.withdraw(self.name)
             connection = waiting.result()
         self.addCleanup(connection.end)
