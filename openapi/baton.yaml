@@ -2460,9 +2460,9 @@ paths:
       description: |
         Without fields, registers the schedule as a notifier's lock. That counts against `max_schedules`, and may be repeated.
         With `token` and `state`, stores the state if the fencing token belongs to an active grant of the lock. Purging the
-        schedule deletes both. The lock gets a TTL of at most 9 s, unless its policy needs more. A schedule with a policy counts
-        as a notifier only if it has stored a state before. If that policy has `expected_every_ms`, the schedule keeps its state,
-        but the status, freezes and drains treat it as a job.
+        schedule deletes both. The lock gets a TTL of at most 9 s, unless its policy needs more. An acquire's own estimate is
+        ignored, so it cannot replace `ttl_ms`. A schedule with a policy counts as a notifier only if it has stored a state before.
+        If that policy has `expected_every_ms`, the schedule keeps its state, but the status, freezes and drains treat it as a job.
 
         A schedule that has a policy or a timetable, belongs to a rolling job or has run cannot be registered (`name_in_use`). A
         registered one becomes a job again when it gets a timetable or joins a rolling job. The status watches a notifier whose

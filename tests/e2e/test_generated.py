@@ -45,6 +45,7 @@ class Players:
     def __init__(self, cluster, seed):
         self.nodes, self.chance = cluster.nodes, random.Random(seed)
         self.tokens = {}  # the last of each schedule
+        self.notifiers = set()  # schedules that have been registered as one
         self.sent, self.statuses = 0, set()
 
     def allowed(self, operation):
@@ -69,7 +70,7 @@ class Players:
         return request
 
     def mend_acquireLock(self, request):  # noqa: N802: named like the operation
-        if not request.body.get("estimated_duration_ms"):
+        if not request.body.get("estimated_duration_ms") or request.names["schedule_id"] in self.notifiers:
             if request.body.get("ttl_ms") is None:
                 request.body["ttl_ms"] = 600000
         if " " in (request.body.get("occurrence") or ""):  # the pattern doesn't know the calendar
@@ -215,6 +216,8 @@ class Players:
         self.statuses.add((operation.name, answer.status, answer.code))
         if answer.status == 201 and "schedule_id" in answer.json:
             self.tokens[answer.json["schedule_id"]] = answer.json["token"]
+        if operation.name == "putNotifier" and answer.status == 200:
+            self.notifiers.add(request.names["schedule_id"])
         return answer
 
     def judge(self, request, operation):
