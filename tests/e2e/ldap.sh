@@ -4,13 +4,14 @@
 #   tests/e2e/ldap.sh [FOLDER]    an unpacked archive; by default, deploy/archive.sh makes one
 #
 # The LDAP packages are only unpacked, into build/tools/ldap. Installing them would start services and edit nsswitch.conf.
+# slapd needs the libldap of its own version, and the installed one may be older.
 set -eu
 cd "$(dirname "$0")/../.."
 packages=$PWD/build/tools/ldap
 
 if [ ! -d "$packages" ]; then
     rm -rf "$packages.new" && mkdir -p "$packages.new"
-    (cd "$packages.new" && apt-get -qq -o APT::Sandbox::User=root download slapd nslcd libnss-ldapd libltdl7 libwrap0)
+    (cd "$packages.new" && apt-get -qq -o APT::Sandbox::User=root download slapd libldap-2.5-0 nslcd libnss-ldapd libltdl7 libwrap0)
     for package in "$packages.new"/*.deb; do
         dpkg-deb --extract "$package" "$packages.new"
     done
