@@ -459,7 +459,7 @@ static void strike(void *arg)
 void nemesis_outage(struct cluster *cluster, uint64_t ns)
 {
     const struct member *leader = cluster_leader(cluster);
-    uint64_t die = rng_below(&cluster->rng, 3);
+    uint64_t die = roster_size(cluster) == 1 ? 0 : rng_below(&cluster->rng, 3);
     cluster->calm = false;
     cluster->outage_end_ns = cluster->world.now_ns + ns;
     cluster->isolation_end_ns = die == 1 ? cluster->outage_end_ns : 0;

@@ -173,6 +173,17 @@ static void outlast_agents(struct cluster *cluster, bool is_outage, uint64_t *sl
     cluster->only_agents = false;
 }
 
+/* A sole member stays the leader through an outage, whereas a leader with peers steps down. A cluster of one soon
+ * grows, so its outage comes first. */
+static void pause_sole_member(struct cluster *cluster, uint64_t *slowest_ms)
+{
+    cluster->next_change_ns = UINT64_MAX;
+    wait_for_answers(cluster, nullptr, RECOVERY_NS, slowest_ms);
+    cluster_run_for(cluster, rng_between(&cluster->rng, 1, 5) * SIM_S); /* for the first heartbeats */
+    outlast_agents(cluster, true, slowest_ms);
+    cluster->next_change_ns = 0;
+}
+
 /* A follower forwards the acquire of a script, and then hears nothing, often for longer than the commit timeout. */
 static void lose_response(struct cluster *cluster, uint64_t *slowest_ms)
 {
@@ -385,6 +396,9 @@ void scenario_run(const struct scenario_options *options, struct scenario_result
     cluster_open(&cluster, options);
     result->slowest_recovery_ms = 0;
     result->slowest_failover_ms = 0;
+    if (cluster.n_founders == 1 && cluster.n_processes > 0) {
+        pause_sole_member(&cluster, &result->slowest_recovery_ms);
+    }
     while (!cluster.world.failed && cluster.world.steps < options->steps) {
         nemesis_begin(&cluster);
         cluster_run_for(&cluster, rng_between(&cluster.plan, 3, 25) * SIM_S);
