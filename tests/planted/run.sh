@@ -52,38 +52,44 @@ fi
 
 PATH=$(deploy/toolchain.sh) || exit
 
-# build FOLDER [NAME]: with this mistake, or with none.
+# build_with NAME TARGET...: with this mistake, or with none if NAME is empty.
+build_with() {
+    cmake --preset release -B "$home" -DBATON_PLANT="$1" && shift && cmake --build "$home" -j "$jobs" --target "$@"
+} >"$home/build.log" 2>&1
+
+# build FOLDER NAME
 build() {
-    cmake --preset release -B "$home" -DBATON_PLANT="${2:-}" &&
-        cmake --build "$home" -j "$jobs" --target sim contract &&
-        mkdir -p "$home/$1" && cp "$home/tests/sim/sim" "$home/tests/contract/contract" "$home/$1"
+    build_with "$2" sim contract && mkdir -p "$home/$1" && cp "$home/tests/sim/sim" "$home/tests/contract/contract" "$home/$1"
 }
 
-# simulate_fleet [NAME]: runs the fixed seeds with this mistake, or with none, and leaves the output in NAME.txt or clean.txt.
 simulate_fleet() {
-    output=$home/${1:-clean}.txt
-    : >"$output"
-    { cmake --preset release -B "$home" -DBATON_PLANT="${1:-}" && cmake --build "$home" -j "$jobs" --target fleet_sim; } >"$home/build.log" 2>&1 ||
-        { echo "        | it isn't built, $home/build.log" && return 1; }
-    tests/fleet/run.sh "$home/tests/fleet/fleet_sim" --fail-fast >"$output"
+    tests/fleet/run.sh "$home/tests/fleet/fleet_sim" --fail-fast
 }
 
-# look_in_fleet NAME: a crash of the simulator does not count as a catch. Breaches are compared by rule and circumstances, without
-# the seed, because a mistake also changes what else happens in a seed.
-look_in_fleet() {
-    [ -n "$clean_fleet" ] || { simulate_fleet && clean_fleet=passes || clean_fleet=fails; }
-    [ "$clean_fleet" = passes ] || { echo "FAILED  $1: the fixed seeds fail without it too, $home/clean.txt" && return 1; }
-    simulate_fleet "$1"
+# Prints the first breach in its input that the clean build doesn't show. Breaches are compared by rule and circumstances, without
+# the seed, because a mistake also changes what else happens in a seed. Returning at once ends the simulation at its next output.
+first_new_breach() {
     sed -n 's/^BREACH seed [0-9]* //p' "$home/clean.txt" >"$home/clean-breaches"
-    breach=$(grep '^BREACH' "$home/$1.txt" | grep -m 1 -vFf "$home/clean-breaches") ||
-        { echo "FAILED  $1: the fixed seeds find no new breach" && return 1; }
+    while read -r line; do
+        case $line in
+        BREACH*) printf '%s\n' "$line" | grep -vFf "$home/clean-breaches" && return ;;
+        esac
+    done
+    return 1
+}
+
+# look_in_fleet NAME: a crash of the simulator does not count as a catch.
+look_in_fleet() {
+    [ -n "$clean_fleet" ] || { build_with '' fleet_sim && simulate_fleet >"$home/clean.txt" && clean_fleet=passes || clean_fleet=fails; }
+    [ "$clean_fleet" = passes ] || { echo "FAILED  $1: the fixed seeds fail without it too, $home/build.log and clean.txt" && return 1; }
+    build_with "$1" fleet_sim || { echo "FAILED  $1: it isn't built, $home/build.log" && return 1; }
+    breach=$(simulate_fleet | first_new_breach) || { echo "FAILED  $1: the fixed seeds find no new breach" && return 1; }
     echo "ok      $1: ${breach#BREACH }"
 }
 
 # look_in_scenarios NAME
 look_in_scenarios() {
-    { cmake --preset release -B "$home" -DBATON_PLANT="$1" && cmake --build "$home" -j "$jobs" --target test_fleet_scenarios; } >"$home/build.log" 2>&1 ||
-        { echo "FAILED  $1: it isn't built, $home/build.log" && return 1; }
+    build_with "$1" test_fleet_scenarios || { echo "FAILED  $1: it isn't built, $home/build.log" && return 1; }
     "$home/tests/fleet/scenarios/test_fleet_scenarios" >"$home/$1.txt" 2>&1
     failure=$(grep -m 1 '^FAILED' "$home/$1.txt") || { echo "FAILED  $1: all scenarios pass" && return 1; }
     echo "ok      $1: ${failure#FAILED }"
@@ -95,7 +101,7 @@ look_for() {
     fleet-*) look_in_fleet "$1"; return ;;
     scenario-*) look_in_scenarios "$1"; return ;;
     esac
-    if ! build mistaken "$1" >"$home/build.log" 2>&1; then
+    if ! build mistaken "$1"; then
         echo "FAILED  $1: it isn't built, $home/build.log"
         return 1
     fi
@@ -121,7 +127,7 @@ if [ $# -eq 0 ]; then
     done
 fi
 mkdir -p "$home"
-build clean >"$home/build.log" 2>&1 || { cat "$home/build.log" && exit 1; }
+build clean '' || { cat "$home/build.log" && exit 1; }
 clean_fleet=
 passed=0
 failed=0
