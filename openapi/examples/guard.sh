@@ -164,7 +164,7 @@ ask() {
     response=${response% *}
     case $status in
     000 | 429 | 502 | 503 | 504)
-        endpoints="${endpoints#* } ${endpoints%% *}"
+        [ "$nodes" = 1 ] || endpoints="${endpoints#* } ${endpoints%% *}"
         return 1
         ;;
     esac
