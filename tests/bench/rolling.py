@@ -12,6 +12,7 @@ from typing import Any
 
 import cpu
 import crowd
+import many_ids
 import skips
 import systems
 from harness import STARTED, Cluster, Node, check, equal, unique, wait_for
@@ -118,23 +119,26 @@ def agent_round(nodes: list[Node]) -> Figures:
     return {"cpu_ms": cpu_ms, "host_cpu_us": cpu_ms * 1000 / AGENTS, "handover_ms": statistics.median(gaps_s) * 1000}
 
 
+@contextlib.contextmanager
+def nodes_of(batond: str) -> Iterator[list[Node]]:
+    with Cluster() as cluster:
+        for node in cluster.nodes:
+            node.binary = batond
+        cluster.start().leader()
+        yield cluster.nodes
+
+
 def measure(rounds: int, against: str | None) -> dict[str, dict[str, list[float]]]:
     STARTED.clear()  # whose logs a failure shows
     crowd.allow_files(4 * max(HOSTS))
     seen: dict[str, list[Figures]] = {}
     most = max(HOSTS)
-    with Cluster() as cluster, Cluster() as before:
-        cluster.start().leader()
-        builds = {"": cluster.nodes}
-        if against is not None:
-            for node in before.nodes:
-                node.binary = against
-            before.start().leader()
-            builds[", baton before"] = before.nodes
+    with contextlib.ExitStack() as stack:
+        builds = {build: stack.enter_context(nodes_of(batond)) for build, (batond, _) in many_ids.builds(against, None).items()}
         for _ in range(rounds):
             for count, is_staged in [*((count, False) for count in HOSTS), (most, True)]:
                 for build, nodes in builds.items():  # each gets every round, because the rounds before make a round cost more
                     case = f"{count} HTTP clients{' in stages' * is_staged}{build}"
                     seen.setdefault(case, []).append(http_round(nodes, count, is_staged=is_staged))
-            seen.setdefault(f"{AGENTS} agents", []).append(agent_round(cluster.nodes))
+            seen.setdefault(f"{AGENTS} agents", []).append(agent_round(builds[""]))
     return {case: {figure: [one[figure] for one in figures] for figure in figures[0]} for case, figures in seen.items()}

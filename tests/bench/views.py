@@ -161,19 +161,29 @@ def search_over_http(fleet: Fleet) -> Figures:
 View = Callable[[Fleet], Figures]
 
 
+def with_node_cpu(view: View) -> View:
+    def measured(fleet: Fleet) -> Figures:
+        used_s = cpu.used_seconds(fleet.node)
+        return view(fleet) | {"node_ms": (cpu.used_seconds(fleet.node) - used_s) * 1000}
+
+    return measured
+
+
 def command_views(*commands: tuple[str, str]) -> dict[str, View]:
     """Each command comes with a text that its output must have."""
-    return {arguments + form: functools.partial(run_command, arguments + form, expected) for arguments, expected in commands for form in ("", " --json")}
+    return {arguments + form: with_node_cpu(functools.partial(run_command, arguments + form, expected))
+            for arguments, expected in commands for form in ("", " --json")}  # fmt: skip
 
 
 OF_PROBLEMS: dict[str, View] = {
-    "status on a terminal": functools.partial(run_command, "status", ERROR, on_terminal=True),
+    "status on a terminal": with_node_cpu(functools.partial(run_command, "status", ERROR, on_terminal=True)),
     **command_views(("status", ERROR)),
-    "notifier": run_notifier,
-    "dashboard": open_dashboard,
+    "notifier": with_node_cpu(run_notifier),
+    "dashboard": with_node_cpu(open_dashboard),
 }
-SEARCHES: dict[str, View] = {  # for the job that sorts last
-    "search of jobs over HTTP": search_over_http,
+# Each looks for the job that sorts last. In the dashboard, the node's CPU time would include the first page.
+SEARCHES: dict[str, View] = {
+    "search of jobs over HTTP": with_node_cpu(search_over_http),
     "search of jobs in the dashboard": lambda fleet: open_dashboard(fleet, "jobs", max(fleet.jobs)),
     "search of locks in the dashboard": lambda fleet: open_dashboard(fleet, "locks", max(fleet.jobs)),
 }
@@ -184,11 +194,7 @@ def take_turns(views: dict[str, View], fleets: dict[str, Fleet], rounds: int) ->
     for name, view in views.items():
         for _ in range(rounds):
             for build, fleet in fleets.items():
-                used_s = cpu.used_seconds(fleet.node)
-                figures = view(fleet)
-                if not name.endswith("in the dashboard"):  # there, the node has also served the first page
-                    figures["node_ms"] = (cpu.used_seconds(fleet.node) - used_s) * 1000
-                yield f"{name}, {len(fleet.jobs):,} jobs{build}", figures
+                yield f"{name}, {len(fleet.jobs):,} jobs{build}", view(fleet)
 
 
 def measure(rounds: int, against: str | None, against_baton: str | None) -> dict[str, dict[str, list[float]]]:
