@@ -15,7 +15,9 @@ from cron_jobs import GUARD
 from harness import NO_CLIENT_FILE, STARTED, Cluster, equal, unique, wait_for
 from test_metrics import Scrape
 
-OUTAGE_S = 20  # from the firing. By then every guard asks at its slowest pace
+# Counted from the firing. The lengths differ so that a repair meets the guards at different points of their pauses.
+OUTAGES_S = (16, 18.5, 21)
+SLOWED_S = 10  # by then every guard asks at its slowest pace
 READY_S = 2  # for an agent to start
 
 Command = list[str]
@@ -52,7 +54,7 @@ def count_requests(cluster: Cluster) -> float:
     return sum(count for (name, _), count in Scrape(cluster.running()[0]).values.items() if name == "baton_http_requests_total")
 
 
-def one_outage(guards: Guards, job_count: int, hosts: int) -> dict[str, float]:
+def one_outage(length_s: float, guards: Guards, job_count: int, hosts: int) -> dict[str, float]:
     home, jobs = systems.new_directory("outage"), [unique("job") for _ in range(job_count)]
     STARTED.clear()  # whose logs a failure shows
     with Cluster(default_timing=True) as cluster, contextlib.ExitStack() as stack:
@@ -69,9 +71,9 @@ def one_outage(guards: Guards, job_count: int, hosts: int) -> dict[str, float]:
             own = {"BATON_HOLDER": f"host-{host}", "STATE_DIRECTORY": str(systems.new_directory("state"))}
             for command in guards(jobs, daily_at(due_s)["cron"], home):
                 processes.append(subprocess.Popen(command, env=environment | own, stdin=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
-        sleep_until(due_s + OUTAGE_S / 2)
+        sleep_until(due_s + SLOWED_S)
         requests, counted_s = count_requests(cluster), time.time()
-        sleep_until(counted_s + OUTAGE_S / 2)
+        sleep_until(counted_s + length_s - SLOWED_S)
         per_s = (count_requests(cluster) - requests) / (time.time() - counted_s)
         repaired_s = time.time()
         for node in down:
@@ -84,7 +86,6 @@ def one_outage(guards: Guards, job_count: int, hosts: int) -> dict[str, float]:
 
 
 def measure() -> dict[str, dict[str, list[float]]]:
-    """One outage for each case."""
     run, guard = lines_of(harness.BATON, "run"), lines_of("sh", str(systems.REPOSITORY / GUARD))
     cases = {
         "baton run, 5 jobs on one host": (run, 5, 1),
@@ -94,4 +95,5 @@ def measure() -> dict[str, dict[str, list[float]]]:
         "an agent with 5 jobs": (agent_of, 5, 1),
         "an agent with 200 jobs": (agent_of, 200, 1),
     }
-    return {title: {figure: [value] for figure, value in one_outage(*case).items()} for title, case in cases.items()}
+    seen = {title: [one_outage(length_s, *case) for length_s in OUTAGES_S] for title, case in cases.items()}
+    return {title: {figure: [one[figure] for one in outages] for figure in outages[0]} for title, outages in seen.items()}
