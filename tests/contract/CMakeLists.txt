@@ -25,6 +25,8 @@ baton_add_test(contract_long COMMAND contract --seed 3 --seeds 8 --steps 20000 L
 if(NOT BATON_SANITIZE)
     baton_add_test(contract_fixed COMMAND contract --seed 11 --seeds 15 --steps 20000 LABELS long)
 endif()
+# A late success of a firing without a record, while a trigger that joined it has an unconfirmed grant.
+baton_add_test(contract_seed_927700124592 COMMAND contract --seed 927700124592 --seeds 1 --steps 2000)
 baton_add_test(contract_rolling_short COMMAND contract --rolling --seed 11 --seeds 1 --steps 10000)
 baton_add_test(contract_rolling COMMAND contract --rolling --seed 12 --seeds 10 --steps 10000 LABELS long)
 # The floor, which is the last release's feature version. tests/replay checks the older ones.

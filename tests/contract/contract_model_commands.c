@@ -164,24 +164,29 @@ static void refute_success(struct contract_model *model, struct contract_schedul
     model->counts.refuted_successes++;
 }
 
-static void abandon_unconfirmed(struct contract_model *model, struct contract_schedule *schedule,
+/* Returns false if `later` is not an unconfirmed grant. */
+static bool abandon_unconfirmed(struct contract_model *model, struct contract_schedule *schedule,
                                 struct contract_run *later)
 {
-    if (later != nullptr && later->outcome == CONTRACT_RUNNING && later->is_unconfirmed) {
-        model_abandon(model, schedule, later);
-        model_free_slot(model, schedule, later);
-        (void)model_tell_run(model, CONTRACT_EVENT_RELEASED, later);
-        model->counts.superseded++;
+    if (later == nullptr || later->outcome != CONTRACT_RUNNING || !later->is_unconfirmed) {
+        return false;
     }
+    model_abandon(model, schedule, later);
+    model_free_slot(model, schedule, later);
+    (void)model_tell_run(model, CONTRACT_EVENT_RELEASED, later);
+    model->counts.superseded++;
+    return true;
 }
 
-/* Abandons the unconfirmed grant of a firing that shares the run of `occurrence`, which has succeeded. */
+/* Abandons the unconfirmed grant of a firing that shares the run of `occurrence`, which has succeeded. If `occurrence`
+ * has no record any more, its success was not shared, and that firing waits for a host again. */
 static void abandon_joined(struct contract_model *model, struct contract_schedule *schedule, const char *occurrence)
 {
     for (size_t i = 0; i < schedule->n_runs; i++) {
-        const struct contract_firing *firing = model_ledger_find(schedule, schedule->runs[i].body.occurrence);
-        if (firing != nullptr && model_shares_run(schedule, occurrence, firing)) {
-            abandon_unconfirmed(model, schedule, &schedule->runs[i]);
+        struct contract_firing *firing = model_ledger_find(schedule, schedule->runs[i].body.occurrence);
+        if (firing != nullptr && model_shares_run(schedule, occurrence, firing) &&
+            abandon_unconfirmed(model, schedule, &schedule->runs[i])) {
+            model_ledger_settle(model, schedule, firing);
         }
     }
 }
@@ -196,7 +201,7 @@ static void close_occurrence(struct contract_model *model, struct contract_sched
     }
     model->counts.outdated_successes += occurrence->run_token != token;
     occurrence->has_succeeded = true;
-    abandon_unconfirmed(model, schedule, model_run(schedule, occurrence->run_token));
+    (void)abandon_unconfirmed(model, schedule, model_run(schedule, occurrence->run_token));
 }
 
 static void record_late(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run,
