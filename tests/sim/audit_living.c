@@ -65,7 +65,11 @@ void audit_waiting(struct audit *audit, uint64_t number, uint64_t arrived_ns, st
     struct contract_command waiting = ask->command;
     waiting.wait_age = now_ns < arrived_ns + LIMIT_TURN_HOLD_MS * SIM_MS ? CONTRACT_WAIT_BRIEF : CONTRACT_WAIT_LONG;
     const char *code = contract_model_probe(audit->model, &waiting, &answer);
-    if (answer.notes.blocked_by != nullptr && strcmp(answer.notes.blocked_by, "order") == 0) {
+    /* The probe has the facts of the request's own timetable. If its host is outdated, or the service is to name the
+     * firing, only the leader has the others. The model then can't tell whether a participant awaits its turn. */
+    bool lacks_facts = strcmp(code, "not_ready") == 0;
+    bool may_await_turn = lacks_facts && waiting.has_constraints && waiting.wait_age == CONTRACT_WAIT_BRIEF;
+    if (may_await_turn || (answer.notes.blocked_by != nullptr && strcmp(answer.notes.blocked_by, "order") == 0)) {
         audit->turn_kept_ns = now_ns; /* those behind it in the queue wait too */
     }
     uint64_t token = newest_grant_beside(audit, ask->command.name);
@@ -74,8 +78,6 @@ void audit_waiting(struct audit *audit, uint64_t number, uint64_t arrived_ns, st
     bool is_named = ask->command.body.wants_firing || ask->command.constraints.after[0] != '\0' ||
                     strcmp(ask->command.name, jobs[JOBS - 1].name) == 0; /* the leader resolves these */
     bool is_drained = answer.has_freeze && answer.freeze.is_drain;       /* refused only at the head of the queue */
-    /* The probe has the facts of the request's own timetable. If its host is outdated, only the leader has the others. */
-    bool lacks_facts = strcmp(code, "not_ready") == 0;
     if (!is_settled || is_named || lacks_facts || is_drained || audit_may_be_waited_out(code)) {
         patience->since_ns = 0;
     } else if (patience->since_ns <= audit->turn_kept_ns || patience->token != token) { /* another client came first */
