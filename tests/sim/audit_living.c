@@ -68,14 +68,16 @@ void audit_waiting(struct audit *audit, uint64_t number, uint64_t arrived_ns, st
     /* The probe has the facts of the request's own timetable. If its host is outdated, or the service is to name the
      * firing, only the leader has the others. The model then can't tell whether a participant awaits its turn. */
     bool lacks_facts = strcmp(code, "not_ready") == 0;
-    bool may_await_turn = lacks_facts && waiting.has_constraints && waiting.wait_age == CONTRACT_WAIT_BRIEF;
+    bool is_child = waiting.constraints.after[0] != '\0'; /* children queue apart, and are not checked */
+    bool may_await_turn =
+        lacks_facts && waiting.has_constraints && !is_child && waiting.wait_age == CONTRACT_WAIT_BRIEF;
     if (may_await_turn || (answer.notes.blocked_by != nullptr && strcmp(answer.notes.blocked_by, "order") == 0)) {
         audit->turn_kept_ns = now_ns; /* those behind it in the queue wait too */
     }
     uint64_t token = newest_grant_beside(audit, ask->command.name);
     /* A request from before the cluster settled may have been lost with an old leader, so it is not checked. */
     bool is_settled = audit->lives_ns != 0 && arrived_ns >= audit->lives_ns + SETTLED_NS;
-    bool is_named = ask->command.body.wants_firing || ask->command.constraints.after[0] != '\0' ||
+    bool is_named = ask->command.body.wants_firing || is_child ||
                     strcmp(ask->command.name, jobs[JOBS - 1].name) == 0; /* the leader resolves these */
     bool is_drained = answer.has_freeze && answer.freeze.is_drain;       /* refused only at the head of the queue */
     if (!is_settled || is_named || lacks_facts || is_drained || audit_may_be_waited_out(code)) {

@@ -399,7 +399,8 @@ void scenario_run(const struct scenario_options *options, struct scenario_result
     if (cluster.n_founders == 1 && cluster.n_processes > 0) {
         pause_sole_member(&cluster, &result->slowest_recovery_ms);
     }
-    while (!cluster.world.failed && cluster.world.steps < options->steps) {
+    uint64_t last_step = cluster.world.steps + options->steps;
+    while (!cluster.world.failed && cluster.world.steps < last_step) {
         nemesis_begin(&cluster);
         cluster_run_for(&cluster, rng_between(&cluster.plan, 3, 25) * SIM_S);
         nemesis_end(&cluster);
