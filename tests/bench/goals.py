@@ -120,8 +120,8 @@ def of_status(results):
 def of_rolling(results: dict[str, dict[str, list[float]]]) -> Iterator[Goal]:
     many, few = (results[f"{hosts} HTTP clients"]["host_cpu_us"] for hosts in (1000, 100))
     yield Goal("CPU per host of a round, 1,000 hosts ÷ 100", "≤", 1.5, ratios(many, few))
-    if before := results.get("1000 HTTP clients, baton before"):
-        for case in ("1000 HTTP clients", "1000 HTTP clients in stages"):
+    for case in ("1000 HTTP clients", "1000 HTTP clients in stages"):
+        if before := results.get(f"{case}, baton before"):
             yield Goal(f"CPU of a round of {case} ÷ baton before", "≤", 2, ratios(results[case]["cpu_ms"], before["cpu_ms"]))
     for case, figures in results.items():
         yield Goal(f"a slot passes to the next of {case}, ms", "≤", 100, figures["handover_ms"])

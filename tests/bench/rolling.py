@@ -137,7 +137,7 @@ def measure(rounds: int, against: str | None) -> dict[str, dict[str, list[float]
         builds = {build: stack.enter_context(nodes_of(batond)) for build, (batond, _) in many_ids.builds(against, None).items()}
         for _ in range(rounds):
             for count, is_staged in [*((count, False) for count in HOSTS), (most, True)]:
-                for build, nodes in builds.items():  # each gets every round, because the rounds before make a round cost more
+                for build, nodes in builds.items():  # each gets every HTTP round, because the rounds before make a round cost more
                     case = f"{count} HTTP clients{' in stages' * is_staged}{build}"
                     seen.setdefault(case, []).append(http_round(nodes, count, is_staged=is_staged))
             seen.setdefault(f"{AGENTS} agents", []).append(agent_round(builds[""]))
