@@ -51,6 +51,8 @@ if [ "${1:-}" = --round ]; then
 fi
 
 PATH=$(deploy/toolchain.sh) || exit
+TMPDIR=$(mktemp -d) && export TMPDIR || exit # a fleet simulator that is ended early leaves its directories
+trap 'rm -rf "$TMPDIR"' EXIT
 
 # build_with NAME TARGET...: with this mistake, or with none if NAME is empty.
 build_with() {
