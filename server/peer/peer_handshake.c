@@ -83,8 +83,9 @@ bool handshake_is_outdated(const struct stream *stream)
         return false; /* a stranger has no earlier connection */
     }
     const struct peer_newest *newest = stream->founding ? &peer->newest_founding : &peer->newest;
-    return newest->known && memcmp(newest->run_id, stream->hello.run_id, sizeof newest->run_id) == 0 &&
-           stream->hello.connection_number <= newest->connection_number;
+    bool is_same_run = memcmp(newest->run_id, stream->hello.run_id, sizeof newest->run_id) == 0;
+    return newest->known && (is_same_run ? stream->hello.connection_number <= newest->connection_number
+                                         : stream->accept_number < newest->accept_number);
 }
 
 /* Rejects the connection so that both nodes log the reason. An acceptor first sends its own hello, without a proof, and

@@ -73,6 +73,7 @@ struct stream {
     bool foreign;    /* accepted from a member of another cluster, and open only until its proof arrives */
     char remote[80];
     uint64_t connection_number; /* if dialled: the number in its hello, which grows with each dial */
+    uint64_t accept_number;     /* if accepted: grows with each connection that this node accepts */
 
     struct framing_seal sending, receiving;
     struct buffer partial; /* the received part of an incomplete frame; empty between frames */
@@ -88,6 +89,7 @@ struct peer_newest {
     bool known;
     uint8_t run_id[16];
     uint64_t connection_number;
+    uint64_t accept_number;
 };
 
 struct peer_hint {
@@ -148,6 +150,7 @@ struct peer_set {
     bool joined;
     uint8_t cluster_id[16];
     uint64_t connections; /* the connection number of the latest dial */
+    uint64_t accepts;     /* the accept number of the latest accepted connection */
     struct peer *peers;
     struct stream *streams; /* oldest first */
     struct stream *last_stream;
@@ -215,7 +218,9 @@ void stream_free(struct stream *stream);
 void handshake_begin(struct stream *stream);
 void handshake_take_hello(struct stream *stream, struct slice body);
 void handshake_take_proof(struct stream *stream, struct slice body);
-/* Whether a connection with the same or a higher number was already accepted from the same process of the peer. */
+/* Whether a newer connection from the peer has already completed its handshake. The connections of one process are
+ * ordered by the numbers in their hellos. Those of two processes are ordered by their arrival, because the end of a
+ * killed process's handshake can still arrive after its successor's. */
 bool handshake_is_outdated(const struct stream *stream);
 /* Returns the HOST of HOST:PORT, without the brackets of an IPv6 address. */
 struct slice address_host(struct slice address);

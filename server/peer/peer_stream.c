@@ -288,6 +288,7 @@ void stream_accepted(void *arg, struct connection *connection, const char *remot
     } else {
         struct stream *stream = stream_new(set);
         stream->connection = connection;
+        stream->accept_number = ++set->accepts;
         stream->state = STREAM_HELLO;
         stream->half_open = true;
         set->half_open++;
@@ -323,6 +324,7 @@ void stream_come_up(struct stream *stream)
         struct stream **part = stream->founding ? &peer->founding_inbound : &peer->inbound;
         newest->known = true;
         newest->connection_number = stream->hello.connection_number;
+        newest->accept_number = stream->accept_number;
         memcpy(newest->run_id, stream->hello.run_id, sizeof newest->run_id);
         if (*part != nullptr) {
             stream_fail(*part, PEER_END_REPLACED);

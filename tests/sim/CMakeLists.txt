@@ -37,7 +37,8 @@ if(NOT BATON_SANITIZE AND NOT CMAKE_C_FLAGS MATCHES "--coverage")
 
     # Seeds that found a bug, as SEED:STEPS. What they do changes with the code, so each bug also has a test of its own.
     foreach(found 258:130000 100498:130000 100739:130000 201000:40000 204454:40000 501993:40000 1017560:10000
-                  211:130000 900201:130000 70607518055:130000 135186851578864:130000 257746308425948:130000)
+                  211:130000 900201:130000 70607518055:130000 135186851578864:130000 257746308425948:130000
+                  228673279180467:25000)
         string(REPLACE ":" ";" found ${found})
         list(GET found 0 seed)
         list(GET found 1 steps)

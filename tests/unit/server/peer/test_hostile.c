@@ -479,6 +479,30 @@ static void test_a_new_run_is_newer_whatever_its_number(void **state)
     attack_close(&attack);
 }
 
+/* The kernel still delivers what a killed process had sent, perhaps after its successor has connected. */
+static void test_a_late_handshake_of_an_earlier_run_is_refused(void **state)
+{
+    (void)state;
+    struct attack attack;
+    struct raw reborn;
+    struct frame late = hello_frame(2, 5);
+    struct frame hello = hello_frame(2, 1);
+    hello.hello.run_id[0] ^= 1;
+    attack_open(&attack);
+    raw_dial(&reborn, &attack.world, 7001);
+    world_run(&attack.world);
+    raw_send_frame(&reborn, &hello);
+    world_run(&attack.world);
+    expect_events(&attack.member, "n2 inbound up, http \n");
+    attack_send_frame(&attack, &late);
+    assert_true(attack.raw.closed);
+    assert_false(reborn.closed);
+    expect_events(&attack.member, "");
+    expect_note(&attack.member, "a newer connection from it was already accepted");
+    raw_close(&reborn);
+    attack_close(&attack);
+}
+
 /* ---- silent connections, and too many connections ---- */
 
 static void test_silent_connection_is_closed_after_the_handshakes_time(void **state)
@@ -709,6 +733,7 @@ int main(void)
         cmocka_unit_test(test_nothing_of_an_older_connection_is_delivered_after_a_newer),
         cmocka_unit_test(test_an_older_or_equal_connection_number_of_one_run_is_refused),
         cmocka_unit_test(test_a_new_run_is_newer_whatever_its_number),
+        cmocka_unit_test(test_a_late_handshake_of_an_earlier_run_is_refused),
         cmocka_unit_test(test_silent_connection_is_closed_after_the_handshakes_time),
         cmocka_unit_test(test_stream_that_is_up_may_be_silent),
         cmocka_unit_test(test_half_open_connections_are_bounded_and_members_still_get_in),
