@@ -67,7 +67,8 @@ static void come(struct member *member, uint64_t id)
     const uint8_t *cluster_id = nullptr;
     for (unsigned i = 0; i < MEMBERS; i++) {
         const struct member *other = &member->cluster->members[i];
-        if (other != member && member_takes_orders(other)) {
+        /* A founder that has lost its disk has no cluster id. */
+        if (other != member && member_takes_orders(other) && storage_identity(other->storage)->initialised) {
             cluster_id = storage_identity(other->storage)->cluster_id;
         }
     }
