@@ -76,6 +76,8 @@ static struct auth_transcript handshake_transcript(const struct stream *stream)
                            : (struct auth_transcript){.dialer = theirs, .acceptor = own};
 }
 
+/* The connections of one process are ordered by the numbers in their hellos. Those of two processes are ordered by
+ * their arrival, because the end of a killed process's handshake can still arrive after its successor's. */
 bool handshake_is_outdated(const struct stream *stream)
 {
     const struct peer *peer = stream->peer;

@@ -218,9 +218,7 @@ void stream_free(struct stream *stream);
 void handshake_begin(struct stream *stream);
 void handshake_take_hello(struct stream *stream, struct slice body);
 void handshake_take_proof(struct stream *stream, struct slice body);
-/* Whether a newer connection from the peer has already completed its handshake. The connections of one process are
- * ordered by the numbers in their hellos. Those of two processes are ordered by their arrival, because the end of a
- * killed process's handshake can still arrive after its successor's. */
+/* Whether a newer connection from the peer has already completed its handshake. */
 bool handshake_is_outdated(const struct stream *stream);
 /* Returns the HOST of HOST:PORT, without the brackets of an IPv6 address. */
 struct slice address_host(struct slice address);
