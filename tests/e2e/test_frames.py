@@ -139,6 +139,17 @@ def hostile_frames():
                                                  + field_bytes(3, field_fixed64(1, 1) + field_bytes(2, b"")) * 100)
 
 
+def connect_as_n2(n1, cluster_id, incarnation):
+    """The true n2 keeps dialling too. If it arrives between our connect and our hello, n1 refuses ours as the older connection."""
+    for _ in range(10):
+        connection = socket.create_connection(("127.0.0.1", n1.raft_port), timeout=20)
+        connection.sendall(seal(1, hello_body("n2", "n1", cluster_id, incarnation)))
+        if connection.recv(1, socket.MSG_PEEK):
+            return connection
+        connection.close()
+    check(False, f"n1 takes our hello: {n1.log[-500:]}")
+
+
 def test_a_valid_handshake_with_hostile_content():
     with Cluster() as cluster:
         cluster.start()
@@ -151,8 +162,7 @@ def test_a_valid_handshake_with_hostile_content():
         cluster.wait_ready()
         count = 0
         for what, payload in hostile_frames():
-            with socket.create_connection(("127.0.0.1", n1.raft_port), timeout=20) as connection:
-                connection.sendall(seal(1, hello_body("n2", "n1", cluster_id, incarnation)))
+            with connect_as_n2(n1, cluster_id, incarnation) as connection:
                 pending, frame = b"", None
                 while frame is None:
                     part = connection.recv(65536)
