@@ -122,11 +122,11 @@ with_tsan() {
     "$@"
 }
 
-# Long runs reach rare states; short ones try more starts. Each call prints its seeds. The long runs take about a quarter of the time.
-# They are one call, because rare events come in bursts, and a few hundred seeds can miss a minimum count by chance.
+# Long runs reach rare states; short ones try more starts. Each call prints its seeds.
+# The long runs are one call, because rare events come in bursts, and a few hundred seeds can miss a minimum count by chance.
 fresh_simulation() {
     deadline=$(($(date +%s) + minutes * 60))
-    build/release/tests/sim/sim --seeds "$((18 * minutes * jobs))" --fresh --jobs "$jobs" || return
+    build/release/tests/sim/sim --seeds "$(scaled 2000)" --fresh --jobs "$jobs" || return
     while :; do
         build/release/tests/sim/sim --seeds "$(scaled 2000)" --fresh --steps 25000 --jobs "$jobs" || return
         build/release/tests/sim/sim --rolling --seeds "$(scaled 500)" --fresh --steps 50000 --jobs "$jobs" || return
