@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable
 
 import harness
+import series
 import systems
 from agent import daily_at, sleep_until
 from cron_jobs import GUARD
@@ -95,5 +96,4 @@ def measure() -> dict[str, dict[str, list[float]]]:
         "an agent with 5 jobs": (agent_of, 5, 1),
         "an agent with 200 jobs": (agent_of, 200, 1),
     }
-    seen = {title: [one_outage(length_s, *case) for length_s in OUTAGES_S] for title, case in cases.items()}
-    return {title: {figure: [one[figure] for one in outages] for figure in outages[0]} for title, outages in seen.items()}
+    return series.by_figure({title: [one_outage(length_s, *case) for length_s in OUTAGES_S] for title, case in cases.items()})

@@ -13,6 +13,7 @@ from typing import Any
 import cpu
 import crowd
 import many_ids
+import series
 import skips
 import systems
 from harness import STARTED, Cluster, Node, check, equal, unique, wait_for
@@ -141,4 +142,4 @@ def measure(rounds: int, against: str | None) -> dict[str, dict[str, list[float]
                     case = f"{count} HTTP clients{' in stages' * is_staged}{build}"
                     seen.setdefault(case, []).append(http_round(nodes, count, is_staged=is_staged))
             seen.setdefault(f"{AGENTS} agents", []).append(agent_round(builds[""]))
-    return {case: {figure: [one[figure] for one in figures] for figure in figures[0]} for case, figures in seen.items()}
+    return series.by_figure(seen)

@@ -9,6 +9,7 @@ import time
 from collections.abc import Callable, Iterator
 
 import cpu
+import series
 from crowd import Crowd
 from harness import STARTED, Node, check, equal
 from stalls import TELLING, Turns, connect
@@ -130,4 +131,4 @@ def measure(rounds: int, against: str | None) -> dict[str, dict[str, list[float]
                 for _ in range(rounds):
                     for build, leader in leaders.items():
                         seen.setdefault(case + build, []).append(time_request(leader, path, verify, after_change=after_change))
-    return {case: {figure: [one[figure] for one in figures] for figure in figures[0]} for case, figures in seen.items()}
+    return series.by_figure(seen)
