@@ -51,8 +51,9 @@ enum member_state {
 /* An admin's command that no simulated client sends: add a member, remove one, or transfer leadership. */
 struct order {
     struct operation operation;
-    struct member *via; /* the member that handles it; NULL: none is in progress */
-    uint64_t id;        /* the node id assigned to the joining node; 0: none yet */
+    struct member *via;     /* the member that handles it; NULL: none is in progress */
+    uint64_t id;            /* the node id assigned to the joining node; 0: none yet */
+    uint8_t cluster_id[16]; /* what `via` told the joining node together with its id */
     char text[32];
 };
 

@@ -61,22 +61,10 @@ static void has_come(struct member *member)
     member->is_new = false;
 }
 
-static void come(struct member *member, uint64_t id)
+static void come(struct member *member)
 {
     struct error_text text = {.text = ""};
-    const uint8_t *cluster_id = nullptr;
-    for (unsigned i = 0; i < MEMBERS; i++) {
-        const struct member *other = &member->cluster->members[i];
-        /* A founder that has lost its disk has no cluster id. */
-        if (other != member && member_takes_orders(other) && storage_identity(other->storage)->initialised) {
-            cluster_id = storage_identity(other->storage)->cluster_id;
-        }
-    }
-    if (cluster_id == nullptr) {
-        ask_again(member);
-        return;
-    }
-    enum error error = replica_join_end(member->storage, cluster_id, id, &text);
+    enum error error = replica_join_end(member->storage, member->join.cluster_id, member->join.id, &text);
     if (member->node->doomed) {
         return; /* the next start continues from what is on the disk */
     }
@@ -96,15 +84,19 @@ static void arrive(void *arg)
     struct member *member = arg;
     bool waits = member->joins && member->state == MEMBER_UP && !member->node->doomed && member->replica == nullptr;
     if (waits && member->join.id != 0) {
-        come(member, member->join.id);
+        come(member);
     }
 }
 
 static void join_done(struct operation *operation, enum operation_status status, const struct outcome *outcome)
 {
     struct member *member = operation->data;
+    const struct member *via = member->join.via;
     member->join.via = nullptr;
     if (status == OPERATION_APPLIED && outcome->code == OUTCOME_DONE) {
+        const struct storage_identity *identity = storage_identity(via->storage);
+        CHECK(identity->initialised);
+        memcpy(member->join.cluster_id, identity->cluster_id, sizeof member->join.cluster_id);
         member->join.id = outcome->member.id;
         (void)sim_schedule(&member->cluster->world, nullptr, SIM_MS, SIM_SCENARIO, arrive, member);
     } else {
