@@ -1,5 +1,5 @@
 /* counts: how often each kind of event happened, and how often it must happen for the simulation to prove anything.
- * The minimums are for 150 million steps (a thousand seeds), and are about half of the usual counts. */
+ * The minimums are for 150 million steps (a thousand seeds), and most are 50 to 80 % of the usual counts. */
 #ifndef BATON_SIM_COUNTS_H
 #define BATON_SIM_COUNTS_H
 
