@@ -9,7 +9,7 @@ import struct
 import threading
 
 import marks
-from harness import Cluster, check, check_held, end_load, equal, free_port, run_load, unique, wait_for
+from harness import Cluster, Failure, check, check_held, end_load, equal, free_port, run_load, unique, wait_for
 from peerwire import (
     APPEND_ENTRIES, HELLO, KINDS, OPERATIONS, OUTCOMES, Back, Proxy, field_bytes, field_fixed64, field_varint,
     hello_body, overhear_hello, parse_fields, seal, split_frame,
@@ -143,10 +143,11 @@ def connect_as_n2(n1, cluster_id, incarnation):
     """The true n2 keeps dialling too. If it arrives between our connect and our hello, n1 refuses ours as the older connection."""
     for _ in range(10):
         connection = socket.create_connection(("127.0.0.1", n1.raft_port), timeout=20)
-        connection.sendall(seal(1, hello_body("n2", "n1", cluster_id, incarnation)))
-        if connection.recv(1, socket.MSG_PEEK):
+        try:
+            say_hello(connection, hello_body("n2", "n1", cluster_id, incarnation))
             return connection
-        connection.close()
+        except Failure:
+            connection.close()
     check(False, f"n1 takes our hello: {n1.log[-500:]}")
 
 
@@ -163,11 +164,6 @@ def test_a_valid_handshake_with_hostile_content():
         count = 0
         for what, payload in hostile_frames():
             with connect_as_n2(n1, cluster_id, incarnation) as connection:
-                pending, frame = b"", None
-                while frame is None:
-                    part = connection.recv(65536)
-                    check(part, f"n1 took our hello before {what}")
-                    frame, pending = split_frame(pending + part, 8)
                 connection.sendall(payload)
                 try:
                     while connection.recv(65536):
