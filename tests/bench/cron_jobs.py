@@ -167,9 +167,7 @@ def steps(build: Build) -> Iterator[tuple[str, Figures]]:
 
 @contextlib.contextmanager
 def started(batond: str, baton: str, checkout: str | pathlib.Path | None, expressions: int = 1) -> Iterator[Build]:
-    with Cluster(default_timing=True) as cluster:
-        for node in cluster.nodes:
-            node.binary = batond
+    with Cluster(default_timing=True, binary=batond) as cluster:
         guard = None if checkout is None else pathlib.Path(checkout, GUARD)
         build = Build(cluster, cluster.start().leader(), baton, guard, idle_expressions(expressions - 1, ZONE))
         wait_for(lambda: build.leader.acquire(unique("job"), timetable=build.timetable()).status == 201, "the cluster takes timetables")

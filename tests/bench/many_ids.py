@@ -105,8 +105,7 @@ def measure(rounds: int, against: str | None, against_baton: str | None) -> dict
         cases = []
         for ids in SIZES:
             for build, (batond, baton) in builds(against, against_baton).items():
-                cluster = stack.enter_context(Cluster(size=1))
-                cluster.nodes[0].binary = batond
+                cluster = stack.enter_context(Cluster(size=1, binary=batond))
                 cases.append(Case(f"{ids:,} ids{build}", ids, cluster.start().leader(), baton))
                 fill(cases[-1].node, ids)
         for case in cases:

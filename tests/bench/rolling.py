@@ -120,22 +120,17 @@ def agent_round(nodes: list[Node]) -> Figures:
     return {"cpu_ms": cpu_ms, "host_cpu_us": cpu_ms * 1000 / AGENTS, "handover_ms": statistics.median(gaps_s) * 1000}
 
 
-@contextlib.contextmanager
-def nodes_of(batond: str) -> Iterator[list[Node]]:
-    with Cluster() as cluster:
-        for node in cluster.nodes:
-            node.binary = batond
-        cluster.start().leader()
-        yield cluster.nodes
-
-
 def measure(rounds: int, against: str | None) -> dict[str, dict[str, list[float]]]:
     STARTED.clear()  # whose logs a failure shows
     crowd.allow_files(4 * max(HOSTS))
     seen: dict[str, list[Figures]] = {}
     most = max(HOSTS)
     with contextlib.ExitStack() as stack:
-        builds = {build: stack.enter_context(nodes_of(batond)) for build, (batond, _) in many_ids.builds(against, None).items()}
+        builds = {}
+        for build, (batond, _) in many_ids.builds(against, None).items():
+            cluster = stack.enter_context(Cluster(binary=batond))
+            cluster.start().leader()
+            builds[build] = cluster.nodes
         for _ in range(rounds):
             for count, is_staged in [*((count, False) for count in HOSTS), (most, True)]:
                 for build, nodes in builds.items():  # each gets every HTTP round, because the rounds before make a round cost more

@@ -108,10 +108,8 @@ def time_request(node: Node, path: str, verify: Callable[[bytes], None], *, afte
 
 @contextlib.contextmanager
 def leader_with_jobs(binary: str | None) -> Iterator[Node]:
-    with Guarded(TokenFile(), flags=TELLING) as cluster:
+    with Guarded(TokenFile(), flags=TELLING, binary=binary) as cluster:
         Authority().guard(cluster)
-        for node in cluster.nodes:
-            node.binary = binary or node.binary
         leader = cluster.start().leader()
         with agents_up(leader):
             for firing in FIRINGS:

@@ -106,9 +106,7 @@ def renew_until(node: Node, ready: threading.Barrier, done: threading.Event) -> 
 class Baton(Target):
     def __init__(self, authority: Authority | None, flags: list[str], program: str | None = None, crons: Sequence[str] = ()) -> None:
         self.crons = crons
-        self.cluster = Cluster(default_timing=True, flags=flags)
-        for node in self.cluster.nodes:
-            node.binary = program
+        self.cluster = Cluster(default_timing=True, flags=flags, binary=program)
         if authority is not None:
             authority.guard(self.cluster)
         nodes = self.cluster.start().nodes

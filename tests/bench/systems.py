@@ -83,10 +83,7 @@ class System:
 
 class Baton(System):
     def __init__(self, name="baton", program=None):
-        cluster = harness.Cluster()
-        for node in cluster.nodes:
-            node.binary = program
-        cluster.start()
+        cluster = harness.Cluster(binary=program).start()
         self.nodes = {Server(node.process, node.http_port): node for node in cluster.nodes}
         super().__init__(list(self.nodes), {name: "baton"})
 

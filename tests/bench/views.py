@@ -110,8 +110,7 @@ def agents_up(fleet: Fleet) -> Iterator[None]:
 
 @contextlib.contextmanager
 def fleet_of(size: int, batond: str, baton: str) -> Iterator[Fleet]:
-    with Cluster(size=1) as cluster:
-        cluster.nodes[0].binary = batond
+    with Cluster(size=1, binary=batond) as cluster:
         jobs = [f"team-{number % 17}.export-{number:05}" for number in range(size)]
         hosts = [f"host-{number:03}" for number in range(size // JOBS_PER_HOST)]
         fleet = Fleet(cluster.start().leader(), baton, jobs, hosts, due_s=(int(time.time()) // 3600 - 6) * 3600)

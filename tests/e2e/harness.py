@@ -370,9 +370,10 @@ class Node:
 
 class Cluster:
     """Nodes n1 … n`size`. `proxies` are others' way to the Raft ports of those nodes that have one.
-    `default_timing`: with batond's own timeouts instead of TIMEOUTS, for tests of elections."""
+    `default_timing`: with batond's own timeouts instead of TIMEOUTS, for tests of elections.
+    `binary`: the program that the nodes run instead of BATOND."""
 
-    def __init__(self, size=3, flags=(), key=False, proxies=None, directories=None, default_timing=False):
+    def __init__(self, size=3, flags=(), key=False, proxies=None, directories=None, default_timing=False, binary=None):
         self.home = os.path.join(ROOT, unique("cluster"))
         os.makedirs(self.home)
         names = [f"n{i + 1}" for i in range(size)]
@@ -394,6 +395,7 @@ class Cluster:
             own = [*flags, "--raft", f"127.0.0.1:{ports[name][1]}"] if name in proxies else flags
             directory = (directories or {}).get(name, os.path.join(self.home, name))
             self.nodes.append(Node(name, directory, own, *ports[name]))
+            self.nodes[-1].binary = binary
 
     def __enter__(self):
         return self

@@ -95,9 +95,7 @@ def test_the_last_release_and_this_version_share_a_cluster_and_the_way_back_is_o
     (old_name, was), (_, now) = versions_of(old), versions_of(harness.BATOND)
     equal(old_name, f"batond {LAST_RELEASE}", "the released program")
     check(was["rules"] < now["rules"] and was["protocol"] <= now["protocol"], f"versions differ: {was}, {now}")
-    with Cluster(flags=["--state-hash-every", "5"], key=True) as cluster:
-        for node in cluster.nodes:
-            node.binary = old
+    with Cluster(flags=["--state-hash-every", "5"], key=True, binary=old) as cluster:
         cluster.start()
         leader = cluster.leader()
         first, second = cluster.followers()
