@@ -27,6 +27,7 @@ enum baton_status acquire_send(struct baton *client, const json_t *body, struct 
     call->method = "POST";
     call->body = body;
     call->may_repeat = true;
+    call->edit_after_loss = acquire_body_drop_stage;
     call->is_acquire = true;
     return baton_call(client, call, response, result);
 }

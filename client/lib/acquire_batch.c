@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "lib/acquire_body.h"
 #include "lib/client.h"
 #include "lib/result.h"
 
@@ -17,6 +18,14 @@ static json_t *batch_render(struct acquire_item *const *items, size_t count)
         }
     }
     return json_pack("{s:o}", "locks", list);
+}
+
+static void batch_drop_stages(json_t *body)
+{
+    json_t *list = json_object_get(body, "locks");
+    for (size_t i = 0; i < json_array_size(list); i++) {
+        acquire_body_drop_stage(json_array_get(list, i));
+    }
 }
 
 /* Fills `reply` from one entry of the batch's `results`; an entry without `status` is a grant. As in response_judge for
@@ -44,8 +53,12 @@ void acquire_batch_send(struct baton *client, struct acquire_item *const *items,
     struct baton_result result;
     json_t *response = NULL;
     json_t *body = batch_render(items, count);
-    struct baton_call call = {
-        .method = "POST", .path = "/acquisitions", .body = body, .repeat_until_ns = UINT64_MAX, .may_repeat = true};
+    struct baton_call call = {.method = "POST",
+                              .path = "/acquisitions",
+                              .body = body,
+                              .repeat_until_ns = UINT64_MAX,
+                              .may_repeat = true,
+                              .edit_after_loss = batch_drop_stages};
     for (size_t i = 0; i < count; i++) {
         call.repeat_until_ns =
             items[i]->repeat_until_ns < call.repeat_until_ns ? items[i]->repeat_until_ns : call.repeat_until_ns;

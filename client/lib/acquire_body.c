@@ -135,6 +135,13 @@ static bool put_stage(json_t *body, const struct baton_constraints *constraints)
     return json_object_set_new(body, "stage", json_integer((json_int_t)constraints->stage)) == 0;
 }
 
+void acquire_body_drop_stage(json_t *body)
+{
+    if (json_object_get(body, "decline") == NULL) {
+        (void)json_object_del(body, "stage");
+    }
+}
+
 json_t *acquire_body_constraints(const struct baton_constraints *constraints)
 {
     json_t *object = json_object();

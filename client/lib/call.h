@@ -27,6 +27,9 @@ struct baton_call {
      * changed nothing: no connection was made, a node responded with 503, another server with a 4xx, or it is a GET
      * that got no response. */
     bool may_repeat;
+    /* If set, this edits a copy of `body` for each attempt that follows one whose response may have been lost. The copy
+     * is NULL if out of memory. */
+    void (*edit_after_loss)(json_t *body);
     /* Set this to renew or release a held lock. Since the lock is at stake, an unusable token file then only fails one
      * attempt, and the next attempt reads the file again. Other calls fail with BATON_INVALID before they send
      * anything, unless the client is from client_open_patient. */

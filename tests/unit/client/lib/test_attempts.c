@@ -17,6 +17,8 @@
 #include <cmocka.h>
 
 #include "baton.h"
+#include "lib/acquire_batch.h"
+#include "lib/acquire_body.h"
 #include "lib/call.h"
 #include "lib/deadline.h"
 #include "server.h"
@@ -92,6 +94,45 @@ static void test_what_may_have_taken_effect_is_repeated_with_its_key(void **stat
         (void)acquire(client);
         assert_int_equal(server_count(server), 2);
         assert_same_key(server, 0, 1, true);
+        baton_close(client);
+        server_close(server);
+    }
+}
+
+/* The lost response may have asked for a new stage, and the service would then take the repeat's number for it. */
+static void test_after_a_lost_response_no_stage_is_repeated(void **state)
+{
+    (void)state;
+    static const struct {
+        struct reply first;
+        const char *decline;
+        bool repeats_stage;
+    } cases[] = {{{0, "", ""}, nullptr, false},
+                 {{504, "", PROBLEM("outcome_unknown")}, nullptr, false},
+                 {{503, "", PROBLEM("no_leader")}, nullptr, true},
+                 {{0, "", ""}, "declined", true}};
+    const struct baton_constraints constraints = {.job = "s", .stage = 3, .flags = BATON_REPORTED_STAGE};
+    for (size_t i = 0; i < 2 * _Countof(cases); i++) {
+        bool is_batch = i % 2 == 1;
+        struct reply replies[] = {cases[i / 2].first, {409, "", PROBLEM("frozen")}, {0}};
+        struct server *server = server_open(answer_in_turn, replies);
+        struct baton *client = open_at(server_url(server), nullptr, nullptr);
+        struct baton_request request = {
+            .schedule = "s@a", .ttl_ms = 60000, .constraints = &constraints, .decline = cases[i / 2].decline};
+        struct acquire_item item = {.schedule = "s@a", .key = "k", .repeat_until_ns = UINT64_MAX};
+        item.body = acquire_body_make("a", &request, &item.reply.result);
+        assert_non_null(item.body);
+        if (is_batch) {
+            acquire_batch_send(client, (struct acquire_item *[]){&item}, 1);
+        } else {
+            acquire_item_send(client, &item);
+        }
+        assert_int_equal(server_count(server), 2);
+        assert_non_null(strstr(server_request(server, 0), "\"stage\":3"));
+        assert_int_equal(strstr(server_request(server, 1), "\"stage\":3") != nullptr, cases[i / 2].repeats_stage);
+        assert_non_null(strstr(server_request(server, 1), "\"stage\":\"reported\""));
+        json_decref(item.body);
+        json_decref(item.reply.response);
         baton_close(client);
         server_close(server);
     }
@@ -612,6 +653,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_what_may_have_taken_effect_is_repeated_with_its_key),
+        cmocka_unit_test(test_after_a_lost_response_no_stage_is_repeated),
         cmocka_unit_test(test_retry_after_is_waited_out),
         cmocka_unit_test(test_the_errors_of_endpoints_are_joined_without_full_stops),
         cmocka_unit_test(test_silence_does_not_hide_the_refusal_before_it),
