@@ -30,7 +30,7 @@ struct host {
     struct machine machine;
     bool lists[JOBS_MAX];
     bool conditions[JOBS_MAX][CONDITION_COUNT];
-    int64_t ready_ms[JOBS_MAX]; /* `verify` fails until then, like a service that is still starting */
+    int64_t ready_ms[JOBS_MAX]; /* after a boot, `verify` fails until then */
     int64_t ahead_ms;           /* the error of its clock, beyond the usual skew */
     bool is_retired;
     bool is_shutting_down; /* for a job's reboot */

@@ -142,6 +142,7 @@ struct run {
     int64_t reboot_asked_ms;   /* when the service learned that a reboot is needed */
     int64_t reboot_granted_ms; /* when the service allowed the reboot, unless that was then postponed */
     int64_t rebooted_ms;       /* when a successful reboot_command began; turns may share one reboot */
+    int64_t ready_ms;          /* this run's `verify` fails until then, like a service that is still starting */
     int64_t verified_ms;       /* when `verify` last exited with 0 */
     int64_t revoked_ms;        /* the slot stays taken until `unlocked_ms` */
     int64_t unlocked_ms;       /* when the service freed the slot */

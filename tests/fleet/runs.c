@@ -171,7 +171,8 @@ static int check_play(struct host *host, int job, const char *name, char *const 
     }
     if (strcmp(name, "verify") == 0) {
         *id = VERIFY_ID + run->token;
-        return has_condition(host, job, CONDITION_UNHEALTHY) || os_now_ms() < host->ready_ms[job] ? 1 : 0;
+        bool is_starting = os_now_ms() < MAX(run->ready_ms, host->ready_ms[job]);
+        return has_condition(host, job, CONDITION_UNHEALTHY) || is_starting ? 1 : 0;
     }
     return reboot_play(host, job, run);
 }
@@ -213,7 +214,7 @@ static bool command_begin(struct machine *machine, char *const *words, char *con
     *command = (struct os_command){.duration_ms = (uint64_t)duration_ms, .id = run->token};
     command->stop_ms = (uint64_t)draw_span(10, MINUTE_MS);
     if (host != nullptr) {
-        host->ready_ms[job] = os_now_ms() + duration_ms + draw_span(SECOND_MS, MINUTE_MS);
+        run->ready_ms = os_now_ms() + duration_ms + draw_span(SECOND_MS, MINUTE_MS);
         events_notice_run(run->machine, job, duration_ms);
     }
     if (fleet.jobs[job].spec.stage_key == STAGE_KEY_COMMAND && chance(40)) {
