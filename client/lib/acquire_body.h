@@ -15,8 +15,8 @@ enum { ACQUIRE_SKIP_OVERLAP = 1 << 30 };
 json_t *acquire_body_make(const char *holder, const struct baton_request *request, struct baton_result *result);
 
 /* Prepares an acquire for a repeat after its response was lost. That response may have been the refusal `stage_report`,
- * after which the service takes the next stage as a new report. Without a stage, the repeat gets that refusal again. A
- * decline keeps its stage, because a decline never gets that refusal. */
+ * after which the service takes the next stage as a new report. Without a stage, the service asks for one if it needs
+ * it. A decline keeps its stage, because a decline never gets that refusal. */
 void acquire_body_drop_stage(json_t *body);
 
 /* Returns the JSON of the constraints, which the caller decrefs. Returns NULL if out of memory, or if a string isn't

@@ -38,7 +38,6 @@ struct attempts {
     size_t n_open;
     json_t *answer;
     bool is_over;
-    bool may_have_lost_response; /* the service may have responded to an attempt, and the response won't arrive */
     uint64_t check_ns; /* when the waiting acquire is checked next */
     uint64_t check_delay_ms;
 };
@@ -113,7 +112,7 @@ static void finish(struct attempts *attempts, struct attempt *attempt)
         note_sent(attempts->call, attempt);
         attempts->call->last_sent_ns = attempt->sent_ns;
     }
-    attempts->may_have_lost_response |= verdict == VERDICT_DOUBTFUL;
+    attempts->call->may_have_lost_response |= verdict == VERDICT_DOUBTFUL;
     if (verdict == VERDICT_ANSWERED) {
         /* Abandon the other attempts first. That can move `client->current`, which retry_go_on must set last, so that
          * the next call begins at the endpoint that has responded. */
@@ -168,10 +167,9 @@ static void finish_ended(struct attempts *attempts)
 
 /* Serializes the body for a new attempt. For a call that waits, `wait_ms` is set to the part of the wait that is left.
  * Returns NULL if the call has no body, or if out of memory. */
-static char *render_body(const struct attempts *attempts)
+static char *render_body(const struct baton_call *call, const struct retry_plan *plan)
 {
-    const struct baton_call *call = attempts->call;
-    bool is_edited = call->edit_after_loss != NULL && attempts->may_have_lost_response;
+    bool is_edited = call->edit_after_loss != NULL && call->may_have_lost_response;
     if (call->body == NULL || (call->wait_ms == 0 && !is_edited)) {
         return call->body != NULL ? json_dumps(call->body, JSON_COMPACT) : NULL;
     }
@@ -179,7 +177,7 @@ static char *render_body(const struct attempts *attempts)
     if (is_edited) {
         call->edit_after_loss(body);
     }
-    json_int_t left_ms = (json_int_t)retry_wait_left_ms(attempts->plan);
+    json_int_t left_ms = (json_int_t)retry_wait_left_ms(plan);
     bool is_set = call->wait_ms == 0 || json_object_set_new(body, "wait_ms", json_integer(left_ms)) == 0;
     char *text = is_set ? json_dumps(body, JSON_COMPACT) : NULL;
     json_decref(body);
@@ -205,7 +203,7 @@ static void start(struct attempts *attempts)
     struct retry_plan *plan = attempts->plan;
     const struct baton_call *call = attempts->call;
     struct attempt *attempt = free_slot(attempts);
-    char *body = render_body(attempts);
+    char *body = render_body(call, plan);
     *attempt = (struct attempt){
         .exchange = {.method = call->method,
                      .path = call->path,
@@ -296,7 +294,7 @@ static uint64_t tend_wait(struct attempts *attempts)
     if (nobody_waits(attempts, waiter)) {
         /* This makes the attempt overdue, so a new one starts. It stays open until a node confirms another one. */
         waiter->exchange.was_continued = false;
-        attempts->may_have_lost_response = true;
+        attempts->call->may_have_lost_response = true;
     }
     attempts->check_ns = deadline_now_ns() + attempts->check_delay_ms * NS_PER_MS;
     attempts->check_delay_ms = MIN(2 * attempts->check_delay_ms, CHECK_MOST_MS);

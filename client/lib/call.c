@@ -111,6 +111,7 @@ enum baton_status baton_call(struct baton *client, struct baton_call *call, json
 {
     struct retry_plan plan;
     call->first_sent_ns = call->last_sent_ns = 0;
+    call->may_have_lost_response = false;
     if (answer != NULL) {
         *answer = NULL;
     }

@@ -27,7 +27,7 @@ struct baton_call {
      * changed nothing: no connection was made, a node responded with 503, another server with a 4xx, or it is a GET
      * that got no response. */
     bool may_repeat;
-    /* If set, this edits a copy of `body` for each attempt that follows one whose response may have been lost. The copy
+    /* If set, this edits a copy of `body` for each attempt that starts once `may_have_lost_response` is true. The copy
      * is NULL if out of memory. */
     void (*edit_after_loss)(json_t *body);
     /* Set this to renew or release a held lock. Since the lock is at stake, an unusable token file then only fails one
@@ -41,6 +41,8 @@ struct baton_call {
     /* Output: CLOCK_BOOTTIME just before the first attempt that may have taken effect, or 0 if there was none. */
     uint64_t first_sent_ns;
     uint64_t last_sent_ns; /* output: the same for the last finished attempt that may have taken effect */
+    /* Output: the service may have responded to an attempt, and that response is no longer expected. */
+    bool may_have_lost_response;
 };
 
 /* Makes the call. BATON_OK means a 2xx, and `*answer` is its JSON object. Otherwise `result` is filled as baton.h
