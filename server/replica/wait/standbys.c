@@ -44,6 +44,12 @@ bool standby_dismiss_after_lapse(struct waiters *waiters, struct waiter *waiter)
         return false;
     }
     waiter_dismiss(waiters, waiter);
+    for (struct chain_link *link = waiter->place.next; queue->is_rolling && link != nullptr; link = link->next) {
+        struct waiter *behind = OWNER_OF(link, struct waiter, place);
+        if (may_be_dismissed(behind)) {
+            waiter_dismiss(waiters, behind);
+        }
+    }
     return true;
 }
 

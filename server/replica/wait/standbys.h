@@ -15,7 +15,8 @@
 void standbys_note_lapse(struct wait_queue *queue, struct wait_group *group, uint64_t token);
 /* Dismisses the waiter if it is of a kind that may be dismissed (see above), and a provisional grant of its job or
  * group was made while it was waiting, and has lapsed since. That grant's host didn't confirm it, so this waiter's host
- * may be unreachable too. Returns true if the waiter was dismissed. */
+ * may be unreachable too. In a rolling job's queue, this also dismisses the waiters behind it, or one that arrived
+ * after the grant would take its turn while it asks again. Returns true if the waiter was dismissed. */
 bool standby_dismiss_after_lapse(struct waiters *waiters, struct waiter *waiter);
 /* Gives an arriving standby one of the LIMIT_STANDBYS places of its occurrence. If all are taken, and a standby that
  * may be dismissed has waited for LIMIT_PROVISIONAL_MS, all that may be dismissed lose their places to make room. A

@@ -587,6 +587,19 @@ static void unreachable_members_cost_one_lapse(void **state)
     start(r, 20);
 }
 
+static void a_later_host_does_not_overtake_those_that_a_lapse_dismisses(void **state)
+{
+    struct round *r = *state;
+    start(r, 0);
+    r->acquire.is_provisional = true;
+    enqueue(r, 1, 2);
+    finish(r, 0, RUN_SUCCEEDED);
+    expect_granted(&r->cluster, &r->hosts[1]);
+    enqueue(r, 3, 3);
+    expect_status(&r->cluster, &r->hosts[2], OPERATION_NOT_READY);
+    expect_status(&r->cluster, &r->hosts[3], OPERATION_NOT_READY);
+}
+
 static void a_halt_answers_job_and_group(void **state)
 {
     struct round *r = *state;
@@ -705,6 +718,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_purge_ends_the_wait_for_a_pause_in_the_group, setup, teardown),
         cmocka_unit_test_setup_teardown(an_expired_slot_goes_to_the_next, setup, teardown),
         cmocka_unit_test_setup_teardown(unreachable_members_cost_one_lapse, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_later_host_does_not_overtake_those_that_a_lapse_dismisses, setup, teardown),
         cmocka_unit_test_setup_teardown(a_halt_answers_job_and_group, setup, teardown),
         cmocka_unit_test_setup_teardown(a_stop_answers_one_host_or_all, setup, teardown),
         cmocka_unit_test_setup_teardown(a_freeze_answers_those_it_covers, setup, teardown),
