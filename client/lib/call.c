@@ -102,6 +102,7 @@ static json_t *attempt_with_current_token(struct retry_plan *plan, struct baton_
             return answer;
         }
         json_decref(answer);
+        call->may_have_lost_response = true; /* the 401 can replace the response to a request that has waited */
         retry_restart(plan);
     }
 }
