@@ -590,14 +590,19 @@ static void unreachable_members_cost_one_lapse(void **state)
 static void a_later_host_does_not_overtake_those_that_a_lapse_dismisses(void **state)
 {
     struct round *r = *state;
-    start(r, 0);
+    run_first_round(r);
+    start(r, 3);
     r->acquire.is_provisional = true;
-    enqueue(r, 1, 2);
-    finish(r, 0, RUN_SUCCEEDED);
-    expect_granted(&r->cluster, &r->hosts[1]);
-    enqueue(r, 3, 3);
+    enqueue(r, 0, 1);
+    finish(r, 3, RUN_SUCCEEDED);
+    expect_granted(&r->cluster, &r->hosts[0]);
+    enqueue(r, 2, 2);
+    expect_status(&r->cluster, &r->hosts[1], OPERATION_NOT_READY);
     expect_status(&r->cluster, &r->hosts[2], OPERATION_NOT_READY);
-    expect_status(&r->cluster, &r->hosts[3], OPERATION_NOT_READY);
+    enqueue(r, 2, 2);
+    enqueue(r, 1, 1);
+    expect_granted(&r->cluster, &r->hosts[1]);
+    expect_waits(r, 2);
 }
 
 static void a_halt_answers_job_and_group(void **state)
