@@ -794,6 +794,20 @@ static void all_hosts_decline(struct builder *builder, bool is_broken)
     add_probes(builder, 0, END, "ok", "");
 }
 
+/* The run of minute 60 starts late, and so blocks the firing of minute 120. */
+static void delayed_run_blocks_firing(struct builder *builder, bool is_broken)
+{
+    builder->job->period_ms = HOUR_MS;
+    builder->job->window_ms = 0;
+    builder->journal.end_ms = minute(181);
+    add_run(builder, JOB, A, 0, 1, COMMAND_SUCCEEDED)->firing.planned_ms = minute(0);
+    if (!is_broken) {
+        add_reboot(builder, OTHER, B, DUE, 70);
+    }
+    add_run(builder, JOB, A, 70, 125, COMMAND_SUCCEEDED);
+    add_probes(builder, 125, 179, "ok", "");
+}
+
 static void wait_delays_loss(struct builder *builder, bool is_broken)
 {
     all_hosts_decline(builder, true);
@@ -815,7 +829,7 @@ static void pause_ends_wait_of_parent(struct builder *builder, bool is_broken)
     builder->other->has_limit = builder->job->has_limit = true;
     builder->file.limit = 1;
     for (int machine = A; machine <= C; machine++) {
-        add_run(builder, JOB, machine, 50, 130, COMMAND_SUCCEEDED)->firing.planned_ms = 0;
+        add_run(builder, JOB, machine, 50, 130, COMMAND_SUCCEEDED)->firing.planned_ms = minute(0);
     }
     add_action(builder, 70, VERB_PAUSE, OTHER, NONE)->until_ms = minute(71);
     add_probes(builder, 0, END, "ok", "");
@@ -1607,6 +1621,7 @@ static const struct test_case cases[] = {
     CASE(retry_of_trigger_makes_up_for_loss, "5.problem-not-shown", "lost"),
     CASE(undrained_host_omits_trigger, "5.problem-not-shown", "given-up"),
     CASE(all_hosts_decline, "5.problem-not-shown", "given-up"),
+    CASE(delayed_run_blocks_firing, "5.problem-not-shown", "given-up"),
     CASE(wait_delays_loss, "5.problem-not-shown", "wait"),
     CASE(parent_was_paused, "5.problem-not-shown", "parent-paused"),
     CASE(pause_ends_wait_of_parent, "5.problem-not-shown", "parent-paused"),
