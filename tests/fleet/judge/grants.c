@@ -98,6 +98,13 @@ int64_t grant_find_reboot(const struct history *history, const struct grant *gra
     return rebooted_ms < time_min(run->unlocked_ms, grant->booted_ms) ? rebooted_ms : NEVER;
 }
 
+int64_t grant_find_reboot_limit(const struct grant *grant)
+{
+    const struct firing *firing = grant->firing;
+    bool has_window = firing != nullptr && (spec_has_window(grant->spec) || firing->id.trigger != 0);
+    return time_max(grant->run->ended_ms + grant->spec->verify_timeout_ms, has_window ? firing->closes_ms : 0);
+}
+
 /* Records that the host surely reboots during `span`. The service may count it as rebooting until `latest_ms`. */
 static void host_add_reboot(struct history *history, int host, int job, struct span span, int64_t latest_ms)
 {

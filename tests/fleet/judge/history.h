@@ -283,6 +283,9 @@ int64_t run_find_due(const struct journal *journal, const struct run *run);
 /* Returns when the reboot that the turn waited for was ordered, possibly by another job, or NEVER. */
 int64_t grant_find_reboot(const struct history *history, const struct grant *grant);
 
+/* Returns when the turn gives up waiting to reboot. The grant must have a spec. */
+int64_t grant_find_reboot_limit(const struct grant *grant);
+
 /* The first planned instant that is not before `at_ms`, or NEVER. */
 int64_t spec_find_planned(const struct job_spec *spec, int64_t at_ms);
 

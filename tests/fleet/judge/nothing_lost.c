@@ -212,7 +212,7 @@ static int64_t grant_find_check_begin(const struct history *history, const struc
 }
 
 /* Checks that a success is recorded if the host is healthy within `verify_timeout`, and has no fault until then.
- * Excuse: agent-gone. */
+ * Excuse: agent-gone, closed-window. */
 static void grant_judge_check(const struct verdict *verdict, const struct grant *grant)
 {
     const struct history *history = verdict->history;
@@ -223,6 +223,9 @@ static void grant_judge_check(const struct verdict *verdict, const struct grant 
     }
     const struct machine *machine = &history->machines[run->machine];
     int64_t ordered_ms = run->needs_reboot ? grant_find_reboot(history, grant) : run->ended_ms;
+    if (run->needs_reboot && ordered_ms > grant_find_reboot_limit(grant) - EDGE_MS) {
+        return; /* the turn had given up, although an outage may have kept it from releasing its lock */
+    }
     int64_t begin_ms = grant_find_check_begin(history, grant, ordered_ms);
     int64_t late_ms = time_add(ordered_ms, grant->spec->verify_timeout_ms);
     struct spans healthy = spans_make(history->arena, begin_ms, time_min(late_ms, history->journal->end_ms));

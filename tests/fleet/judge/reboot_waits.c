@@ -145,9 +145,7 @@ static void wait_judge_end(const struct verdict *verdict, const struct grant *gr
         wait_is_disturbed(history, grant, end_ms)) {
         return;
     }
-    bool has_window = spec_has_window(grant->spec) || grant->firing->id.trigger != 0;
-    int64_t limit_ms =
-        time_max(run->ended_ms + grant->spec->verify_timeout_ms, has_window ? grant->firing->closes_ms : 0);
+    int64_t limit_ms = grant_find_reboot_limit(grant);
     struct spans idle =
         spans_subtract(arena, spans_make(arena, run->ended_ms, end_ms), wait_find_reasons(history, grant));
     struct breach breach = breach_make_for_grant("4.wrong-wait-for-reboot", grant, run->granted_ms);

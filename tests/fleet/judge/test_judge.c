@@ -681,6 +681,14 @@ static void outage_stops_upgrade(struct builder *builder, bool is_broken)
     add_run(builder, JOB, A, 60, is_broken ? 62 : 75, COMMAND_STOPPED);
 }
 
+/* The wait to reboot ends at minute 76, but the lock outlasts it. */
+static void other_job_reboots_after_the_wait(struct builder *builder, bool is_broken)
+{
+    builder->job->window_ms = 0;
+    add_vain_wait(builder, A, 100);
+    add_reboot(builder, OTHER, A, is_broken ? 70 : 80, is_broken ? 75 : 85);
+}
+
 static void turn_ends_at_boot(struct builder *builder, bool is_broken)
 {
     builder->job->has_verify = true;
@@ -1609,6 +1617,7 @@ static const struct test_case cases[] = {
     CASE(host_without_node_waits, "4.wrong-wait-for-reboot", "no-reason"),
     CASE(outage_stops_upgrade, "4.upgrade-stopped", "outage"),
     CASE(turn_ends_at_boot, "4.healthy-host-failed", "rebooted"),
+    CASE(other_job_reboots_after_the_wait, "4.healthy-host-failed", "lock-released"),
     CASE(calm_without_a_run, "4.job-never-runs-again", "single"),
     CASE(group_is_busy_in_calm, "4.job-never-runs-again", "single"),
     CASE(attempt_is_left, "4.attempt-not-used", "single"),
