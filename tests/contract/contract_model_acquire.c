@@ -720,7 +720,9 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
     if (is_awaited && !is_twin && drain_outlasts_pause(model, schedule, terms, reason, firing)) {
         firing->reason = reason;
     }
-    if (is_awaited &&
+    bool hides_failed_start = is_awaited && model->rules >= 13 && schedule->rolling.constraints.job[0] == '\0' &&
+                              model_text_equal(reason, "frozen") && model_text_equal(firing->reason, "could_not_start");
+    if (is_awaited && !hides_failed_start &&
         (replaces(schedule, reason, firing, &answer->notes) || rewords(schedule, reason, firing, message))) {
         const struct contract_freeze *pause = model_freeze_of(model, command->name);
         firing->is_paused_later =

@@ -557,6 +557,14 @@ static bool was_lost_before_pause(struct lock_table *table, const struct firing_
            !freeze_began_before(pause, reboots_postpone_loss(table, record, last_wall_ms));
 }
 
+/* Whether the record keeps the reason `could_not_start` during a pause, because status shows that failure without
+ * waiting for the hosts to give up. A participant takes the reason `frozen`, so that children can go on without it. */
+static bool keeps_failed_start(const struct lock_table *table, const struct firing_image *record)
+{
+    return table->numbers.rules_version >= RULES_VERSION_KEPT_FAILED_STARTS &&
+           record->reason == FIRING_REASON_COULD_NOT_START && !schedule_has_job(&table->draft.image);
+}
+
 static bool pause_began_after_due(struct lock_table *table, const struct firing_image *record)
 {
     const struct table_freeze *pause = freezes_find_over(table, table->draft.image.id);
@@ -605,7 +613,8 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
          * change, even if the record already has this reason from a tick. */
         has_changed |=
             table->numbers.rules_version >= RULES_VERSION_TICK_REASONS && draft->image.timetable.idle_since_s != 0;
-        bool hides_loss = reason == FIRING_REASON_FROZEN && was_lost_before_pause(table, record);
+        bool hides_loss = reason == FIRING_REASON_FROZEN &&
+                          (keeps_failed_start(table, record) || was_lost_before_pause(table, record));
         if (record->reason != reason && !hides_loss && firing_offer_reason(record, source, reason)) {
             record->is_paused_later = reason == FIRING_REASON_FROZEN && pause_began_after_due(table, record);
             keep_note(table, record, request->message, request->cause);

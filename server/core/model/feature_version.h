@@ -185,6 +185,8 @@
 #define RULES_VERSION_KEPT_SIDES         13u
 /* An acquire that changes the timetable may be as late for its firing as the window allows, also by over an hour. */
 #define RULES_VERSION_CHANGE_WINDOWS     13u
+/* A pause does not replace the reason `could_not_start`, except in a participant's record. */
+#define RULES_VERSION_KEPT_FAILED_STARTS 13u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

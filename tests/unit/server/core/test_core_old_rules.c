@@ -91,6 +91,25 @@ static void version_9_counts_a_lost_firing_as_paused(void **state)
     expect_change(request_a_lost_firing_during_a_pause, RULES_VERSION_LATE_PAUSES, "frozen", "nobody_asked");
 }
 
+static enum firing_reason request_a_firing_during_a_pause_after_its_start_has_failed(void)
+{
+    declare(&f, "h1", 0);
+    firings_tick_at(&f, 1);
+    uint64_t token = firings_grant(&f, (struct firing_ask){0});
+    const struct run_report report = {.has_exit_code = true, .exit_code = 127};
+    expect_code(firings_report(&f, token, RUN_ABANDONED, report), OUTCOME_DONE);
+    expect_code(fixture_put_freeze(&f, "job", HOUR_MS), OUTCOME_DONE);
+    expect_code(firings_acquire(&f, (struct firing_ask){0}), OUTCOME_FROZEN);
+    return newest_reason();
+}
+
+static void version_12_counts_a_failed_start_as_paused(void **state)
+{
+    (void)state;
+    expect_change(request_a_firing_during_a_pause_after_its_start_has_failed, RULES_VERSION_KEPT_FAILED_STARTS,
+                  "frozen", "could_not_start");
+}
+
 static enum firing_reason pause_briefly_during_a_drain(void)
 {
     declare(&f, "h1", 0);
@@ -263,6 +282,7 @@ int main(void)
         cmocka_unit_test(version_8_records_a_pause_only_if_a_host_asks),
         cmocka_unit_test(version_8_blames_an_outage_for_a_firing_that_no_host_would_run),
         cmocka_unit_test(version_9_counts_a_lost_firing_as_paused),
+        cmocka_unit_test(version_12_counts_a_failed_start_as_paused),
         cmocka_unit_test(version_9_blames_a_pause_that_ended_during_a_drain),
         cmocka_unit_test(version_11_forgets_that_a_pause_has_skipped_a_firing),
         cmocka_unit_test(version_7_excuses_a_miss_that_a_fault_explains),
