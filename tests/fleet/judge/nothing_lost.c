@@ -127,6 +127,9 @@ static bool host_is_waiting(const struct history *history, const struct firing *
         at_ms >= firing_find_patience(history, firing, host)) {
         return false;
     }
+    if (firing->id.trigger != 0 && !spans_cover(history->hosts[host].connected, at_ms - NOTICE_MS, at_ms)) {
+        return false; /* an agent that is still reconnecting hears of a trigger late */
+    }
     unsigned holds = HOLDS_ALL & ~(HOLD_BIT(HOLD_PARALLEL) | HOLD_BIT(HOLD_GROUP) | HOLD_BIT(HOLD_REBOOT));
     int64_t from_ms = time_max(firing->due_ms, at_ms - GRACE_MS - firing->spec->jitter_ms);
     return spans_cover(firing_find_free(history, firing, host, holds), from_ms, time_max(from_ms, at_ms) + EDGE_MS);
