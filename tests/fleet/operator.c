@@ -248,6 +248,26 @@ static bool waiver_follow(const struct finding *finding)
     return true;
 }
 
+/* Likewise, the operator ends the halt of a group if no remaining host has the job that caused it.
+ * Excuse: decides-waiver. */
+static bool group_waiver_follow(const struct finding *finding)
+{
+    if (strcmp(finding->code, "halted") != 0 || strstr(finding->next, "baton status") != finding->next) {
+        return false;
+    }
+    int job = command_parse(finding->next)->action.job;
+    if (job == NONE) {
+        return false;
+    }
+    for (const struct host *host = fleet.hosts; host < fleet.hosts + fleet.journal.machine_count; host++) {
+        if (!host->is_retired && host->file->jobs[job].is_listed) {
+            return false;
+        }
+    }
+    operator_type("baton resume %s --halt", fleet.journal.jobs[job]);
+    return true;
+}
+
 /* Whether a clone had the job, and no host that remains has it. A clone counts as retired from its start. */
 static bool job_is_left_by_clone(int job)
 {
@@ -295,7 +315,7 @@ static bool alternative_follow(const struct finding *finding)
         operator_type("baton trigger %s", strrchr(finding->next, ' ') + 1);
         return true;
     }
-    if (waiver_follow(finding) || unlisted_follow(finding)) {
+    if (waiver_follow(finding) || group_waiver_follow(finding) || unlisted_follow(finding)) {
         return true;
     }
     const struct action *action = &command_parse(finding->next)->action;
