@@ -134,7 +134,7 @@ fresh_simulation() {
     done
 }
 
-# A seed takes about ten seconds of one CPU.
+# A seed takes 10 to 20 seconds of one CPU, so this can take twice as long as MINUTES.
 fresh_fleets() {
     build/release/tests/fleet/fleet_sim --fresh --seeds "$((6 * minutes * jobs))" --workers "$jobs"
 }
