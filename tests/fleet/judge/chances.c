@@ -252,9 +252,12 @@ static bool machine_is_left_out_by(const struct history *history, const struct f
     const struct spans *holds = history->jobs[firing->job].holds[machine];
     struct spans open = spans_make(arena, firing->due_ms - EDGE_MS, time_min(at_ms, firing->closes_ms) + EDGE_MS);
     struct spans held = spans_intersect(arena, open, holds[hold]);
-    if (hold == HOLD_SKIP) { /* only a running agent runs skip_if; with a fast clock, it does so before the firing */
-        return spans_subtract(arena, held, holds[HOLD_AGENT_AWAY]).count > 0 ||
-               (spans_contain(holds[HOLD_CLOCK], firing->due_ms) && spans_touch(holds[hold], 0, at_ms));
+    /* With a fast clock, a host meets a skip or a pause before the firing is due. Excuse: wrong-clock. */
+    if (hold != HOLD_DRAIN && spans_contain(holds[HOLD_CLOCK], firing->due_ms) && spans_touch(holds[hold], 0, at_ms)) {
+        return true;
+    }
+    if (hold == HOLD_SKIP) { /* only a running agent runs skip_if */
+        return spans_subtract(arena, held, holds[HOLD_AGENT_AWAY]).count > 0;
     }
     if (held.count == 0) {
         return spans_contain(holds[hold], at_ms);
