@@ -2490,7 +2490,7 @@ paths:
 
         | Event | Replaces |
         |---|---|
-        | A refused acquire | Any reason |
+        | A refused acquire | Any reason, but `frozen` replaces `could_not_start` only in a rolling job |
         | A grant that is abandoned with `exit_code` or `message` (`could_not_start`) | Any reason |
         | A grant that lapses or is abandoned without them (`could_not_start`) | A reason that shows no problem yet |
         | `declined`, `hosts_busy`, `rebooting` | Any reason but `could_not_start` |
