@@ -184,9 +184,9 @@ static int64_t turn_find_abandonment(const struct history *history, const struct
     return at_ms;
 }
 
-/* Whether an earlier run blocks the firing, and a reboot may have delayed the start of that run. Only jobs without a
+/* Whether an earlier run blocks the turn, and a reboot may have delayed the start of that run. Only jobs without a
  * window that are due at least hourly get this excuse. Excuse: delayed-blocker. */
-static bool firing_meets_delayed_run(const struct history *history, const struct firing *firing)
+static bool turn_meets_delayed_run(const struct history *history, const struct firing *firing, int turn)
 {
     const struct job *job = &history->jobs[firing->job];
     const struct job_spec *spec = firing->spec;
@@ -196,7 +196,8 @@ static bool firing_meets_delayed_run(const struct history *history, const struct
     for (size_t i = 0; i < job->grant_count && !spec->allows_overlap; i++) {
         const struct grant *grant = job->grants[i];
         const struct run *run = grant->run;
-        if (grant->firing == nullptr || run->granted_ms > firing->due_ms || run->unlocked_ms < firing->due_ms) {
+        if (grant->firing == nullptr || firing_find_turn(firing, grant->host) != turn ||
+            run->granted_ms > firing->due_ms || run->unlocked_ms < firing->due_ms) {
             continue;
         }
         int64_t waited_from_ms = time_max(grant->firing->due_ms, firing->due_ms - spec->period_ms);
@@ -215,7 +216,7 @@ static bool turn_is_excused(const struct history *history, const struct firing *
     return turn_is_left_out_by(history, firing, turn, HOLD_SKIP, lost_ms) ||
            (!is_at && turn_is_left_out_by(history, firing, turn, HOLD_PAUSE, lost_ms)) ||
            (firing->spec->is_rolling && turn_is_left_out_by(history, firing, turn, HOLD_DRAIN, lost_ms)) ||
-           parents_excuse_loss(history, firing) || firing_meets_delayed_run(history, firing);
+           parents_excuse_loss(history, firing) || turn_meets_delayed_run(history, firing, turn);
 }
 
 /* Excuse: intended. */
