@@ -837,7 +837,7 @@ static void pause_ends_wait_of_parent(struct builder *builder, bool is_broken)
     builder->other->has_limit = builder->job->has_limit = true;
     builder->file.limit = 1;
     for (int machine = A; machine <= C; machine++) {
-        add_run(builder, JOB, machine, 50, 130, COMMAND_SUCCEEDED)->firing.planned_ms = minute(0);
+        add_run(builder, JOB, machine, 50, 130, COMMAND_SUCCEEDED)->firing.planned_ms = 0;
     }
     add_action(builder, 70, VERB_PAUSE, OTHER, NONE)->until_ms = minute(71);
     add_probes(builder, 0, END, "ok", "");
