@@ -173,7 +173,7 @@ static char *render_body(const struct baton_call *call, const struct retry_plan 
     if (call->body == NULL || (call->wait_ms == 0 && !is_edited)) {
         return call->body != NULL ? json_dumps(call->body, JSON_COMPACT) : NULL;
     }
-    json_t *body = json_deep_copy(call->body);
+    json_t *body = is_edited ? json_deep_copy(call->body) : json_copy((json_t *)call->body);
     if (is_edited) {
         call->edit_after_loss(body);
     }
